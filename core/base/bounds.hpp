@@ -252,6 +252,6 @@ constexpr NodeBounds::NodeBounds() {
   for (const BoundRow& row : kBoundRows) this->*row.field.member = row.shipped;
 }
 
-inline constexpr NodeBounds kShippedBounds;
+inline constexpr NodeBounds kProductionBounds;
 
 }  // namespace snowflk

@@ -94,17 +94,17 @@ __attribute__((target("sse4.2"))) u32 crc_one_stream(const std::byte* cursor, st
   for (; size >= kCrcWordBytes; size -= kCrcWordBytes, cursor += kCrcWordBytes) {
     state = _mm_crc32_u64(state, load_le64(cursor));
   }
-  u32 tail = static_cast<u32>(state);
+  u32 tail_crc = static_cast<u32>(state);
   if ((size & 4) != 0) {
     u32 word = 0;
     std::memcpy(&word, cursor, sizeof word);
-    tail = _mm_crc32_u32(tail, word);
+    tail_crc = _mm_crc32_u32(tail_crc, word);
     cursor += sizeof word;
   }
   for (size &= 3; size > 0; --size, ++cursor) {
-    tail = _mm_crc32_u8(tail, std::to_integer<u8>(*cursor));
+    tail_crc = _mm_crc32_u8(tail_crc, std::to_integer<u8>(*cursor));
   }
-  return tail;
+  return tail_crc;
 }
 
 /// Extends the CRC over an input of any length, in three interleaved streams.
@@ -139,27 +139,30 @@ __attribute__((target("sse4.2,pclmul"))) u32 crc_three_streams(const std::byte* 
 constexpr std::size_t kVectorBytes = 64;
 constexpr std::size_t kVectorizedBytesMin = 4 * kVectorBytes;
 
-#define SNOWFLK_VECTORS __attribute__((target("sse4.2,pclmul,avx512f,vpclmulqdq")))
+#define SNOWFLK_TARGET_AVX512 __attribute__((target("sse4.2,pclmul,avx512f,vpclmulqdq")))
 
 /// The multipliers that shift a 16-byte vector lane by a fixed distance, one per 64-bit half.
 struct FoldFactors {
   i64 first;
   i64 second;
 };
-constexpr FoldFactors fold_by(unsigned bytes) {
+constexpr FoldFactors fold_factors_for(unsigned bytes) {
   return {.first = power_of_x(8 * bytes + 64 - 33), .second = power_of_x(8 * bytes - 33)};
 }
-static_assert(fold_by(16).first == 0xf20c0dfe && fold_by(16).second == 0x493c7d27);
+static_assert(fold_factors_for(16).first == 0xf20c0dfe &&
+              fold_factors_for(16).second == 0x493c7d27);
 
-SNOWFLK_VECTORS __m512i load_vector(const std::byte* cursor) { return _mm512_loadu_si512(cursor); }
+SNOWFLK_TARGET_AVX512 __m512i load_vector(const std::byte* cursor) {
+  return _mm512_loadu_si512(cursor);
+}
 
-SNOWFLK_VECTORS __m512i broadcast_fold(FoldFactors fold) {
+SNOWFLK_TARGET_AVX512 __m512i broadcast_fold(FoldFactors fold) {
   return _mm512_set_epi64(fold.second, fold.first, fold.second, fold.first, fold.second, fold.first,
                           fold.second, fold.first);
 }
 
 /// Moves `lanes` forward by the distance of `fold`, and adds them to `addend`.
-SNOWFLK_VECTORS __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i addend) {
+SNOWFLK_TARGET_AVX512 __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i addend) {
   const __m512i first = _mm512_clmulepi64_epi128(lanes, fold, 0x00);
   const __m512i second = _mm512_clmulepi64_epi128(lanes, fold, 0x11);
   constexpr int kXorOfThree = 0x96;
@@ -167,10 +170,10 @@ SNOWFLK_VECTORS __m512i fold_lanes(__m512i lanes, __m512i fold, __m512i addend) 
 }
 
 /// Folds the four lanes into one and reduces it.
-SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
-  constexpr FoldFactors kFoldBy48 = fold_by(48);
-  constexpr FoldFactors kFoldBy32 = fold_by(32);
-  constexpr FoldFactors kFoldBy16 = fold_by(16);
+SNOWFLK_TARGET_AVX512 u64 reduce_lanes(__m512i lanes) {
+  constexpr FoldFactors kFoldBy48 = fold_factors_for(48);
+  constexpr FoldFactors kFoldBy32 = fold_factors_for(32);
+  constexpr FoldFactors kFoldBy16 = fold_factors_for(16);
   const __m512i fold = _mm512_set_epi64(0, 0, kFoldBy16.second, kFoldBy16.first, kFoldBy32.second,
                                         kFoldBy32.first, kFoldBy48.second, kFoldBy48.first);
   const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // the last lane needs no shift
@@ -185,11 +188,11 @@ SNOWFLK_VECTORS u64 reduce_lanes(__m512i lanes) {
 }
 
 /// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorizedBytesMin.
-SNOWFLK_VECTORS u32 crc_vectorized(const std::byte* cursor, std::size_t size, u32 state) {
+SNOWFLK_TARGET_AVX512 u32 crc_vectorized(const std::byte* cursor, std::size_t size, u32 state) {
   // Keep these `constexpr`. Otherwise clang 19 computes them on every call, which takes three
   // quarters of the simulator's run time.
-  constexpr FoldFactors kFoldBy256 = fold_by(256);
-  constexpr FoldFactors kFoldBy64 = fold_by(64);
+  constexpr FoldFactors kFoldBy256 = fold_factors_for(256);
+  constexpr FoldFactors kFoldBy64 = fold_factors_for(64);
   const __m512i fold_by_256 = broadcast_fold(kFoldBy256);
   const __m512i fold_by_64 = broadcast_fold(kFoldBy64);
   __m512i a = _mm512_xor_si512(load_vector(cursor),

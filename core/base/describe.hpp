@@ -36,19 +36,19 @@ Field(const char*, Member Struct::*, const char*) -> Field<Struct, Member>;
 /// The return value of fields(). A closure, because std::tuple adds seconds to each compilation.
 template <class... Fields>
 constexpr auto field_list(Fields... fields) {
-  return [fields...](auto&& use) { return use(fields...); };
+  return [fields...](auto&& fields_consumer) { return fields_consumer(fields...); };
 }
 
-/// Calls `use` once, with every Field of `T` as an argument, and returns its result.
+/// Calls `fields_consumer` once, with every Field of `T` as an argument, and returns its result.
 template <class T, class Use>
-constexpr auto with_fields(Use&& use) {
+constexpr auto apply_to_fields(Use&& fields_consumer) {
   constexpr auto kFields = T::fields();
-  return kFields(use);
+  return kFields(fields_consumer);
 }
 
 template <class T>
 inline constexpr std::size_t kFieldCount =
-    with_fields<T>([](const auto&... field) { return sizeof...(field); });
+    apply_to_fields<T>([](const auto&... field) { return sizeof...(field); });
 
 template <class T>
 concept Described = requires {
@@ -97,7 +97,7 @@ constexpr bool is_named(T value) {
 template <class T, class Visit>
   requires Described<std::remove_cvref_t<T>>
 constexpr void for_each_field(T& value, Visit&& visit) {
-  with_fields<std::remove_cvref_t<T>>(
+  apply_to_fields<std::remove_cvref_t<T>>(
       [&](const auto&... field) { (visit(field.name, value.*field.member), ...); });
 }
 
@@ -145,9 +145,9 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
 #define SNOWFLK_EACH(make, Type, ...) \
   __VA_OPT__(SNOWFLK_SCAN_16(SNOWFLK_NEXT(make, Type, __VA_ARGS__)))
 #define SNOWFLK_NEXT(make, Type, name, ...) \
-  make(Type, name) __VA_OPT__(SNOWFLK_AGAIN SNOWFLK_CALL(make, Type, __VA_ARGS__))
-#define SNOWFLK_AGAIN() SNOWFLK_NEXT
-#define SNOWFLK_CALL ()
+  make(Type, name) __VA_OPT__(SNOWFLK_DEFER_NEXT SNOWFLK_EMPTY_PARENS(make, Type, __VA_ARGS__))
+#define SNOWFLK_DEFER_NEXT() SNOWFLK_NEXT
+#define SNOWFLK_EMPTY_PARENS ()
 #define SNOWFLK_SCAN_16(...) \
   SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(__VA_ARGS__))))
 #define SNOWFLK_SCAN_4(...) SNOWFLK_SCAN(SNOWFLK_SCAN(SNOWFLK_SCAN(SNOWFLK_SCAN(__VA_ARGS__))))

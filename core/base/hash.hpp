@@ -34,8 +34,8 @@ inline u64 load_tail(Bytes bytes) {
     return load_le64(bytes.data() + bytes.size() - 8) >> 8 >> (56 - 8 * (bytes.size() % 8));
   }
   u64 tail = 0;
-  for (std::size_t at = 0; at < bytes.size(); ++at) {
-    tail |= std::to_integer<u64>(bytes[at]) << (8 * at);
+  for (std::size_t offset = 0; offset < bytes.size(); ++offset) {
+    tail |= std::to_integer<u64>(bytes[offset]) << (8 * offset);
   }
   return tail;
 }
@@ -55,8 +55,8 @@ class Hasher {
 /// Returns a 64-bit hash of `bytes`, seeded with `key`.
 inline u64 hash64(Bytes bytes, u64 key) {
   Hasher hasher{key, bytes.size()};
-  for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
-    hasher.add(load_le64(bytes.data() + at));
+  for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8) {
+    hasher.add(load_le64(bytes.data() + offset));
   }
   return hasher.finish(load_tail(bytes));
 }
@@ -65,9 +65,9 @@ inline u64 hash64(Bytes bytes, u64 key) {
 inline std::pair<u64, u64> hash64_twice(Bytes bytes, u64 first_key, u64 second_key) {
   Hasher first{first_key, bytes.size()};
   Hasher second{second_key, bytes.size()};
-  for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
-    first.add(load_le64(bytes.data() + at));
-    second.add(load_le64(bytes.data() + at));
+  for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8) {
+    first.add(load_le64(bytes.data() + offset));
+    second.add(load_le64(bytes.data() + offset));
   }
   return {first.finish(load_tail(bytes)), second.finish(load_tail(bytes))};
 }
@@ -83,7 +83,8 @@ struct Digest {
   }
   void add(Bytes bytes) {
     add(bytes.size());
-    for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) add(load_le64(bytes.data() + at));
+    for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8)
+      add(load_le64(bytes.data() + offset));
     add(load_tail(bytes));
   }
   /// Returns the finalised hash, for printing and comparing.

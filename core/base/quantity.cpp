@@ -68,10 +68,10 @@ std::optional<Decimal> parse_decimal(std::string_view text) {
 
 std::optional<Duration> parse_duration(std::string_view text, Duration max_duration) {
   SNOWFLK_ASSERT(max_duration >= Duration{0});
-  const auto digits =
+  const auto number_length =
       static_cast<std::size_t>(std::ranges::find_if(text, is_letter) - text.begin());
-  const auto unit = std::ranges::find(kUnits, text.substr(digits), &Unit::name);
-  const auto decimal = parse_decimal(text.substr(0, digits));
+  const auto unit = std::ranges::find(kUnits, text.substr(number_length), &Unit::name);
+  const auto decimal = parse_decimal(text.substr(0, number_length));
   if (unit == kUnits.end() || !decimal) return std::nullopt;
   const auto value =
       scale_to_nanoseconds(*decimal, unit->nanoseconds, static_cast<u64>(max_duration.value));

@@ -113,7 +113,7 @@ struct Instant {
 /// Later than any clock value; means "no deadline".
 inline constexpr Instant kNever{INT64_MAX};
 /// Earlier than any clock value.
-inline constexpr Instant kLongAgo{INT64_MIN};
+inline constexpr Instant kDistantPast{INT64_MIN};
 
 /// Milliseconds since the Unix epoch, from a wall clock that may jump. Used for entry timestamps
 /// and key expiry, never for Raft's timeouts or for ordering.

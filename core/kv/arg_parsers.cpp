@@ -40,7 +40,7 @@ struct Option {
 /// Returns the flags of the option that `word` names, or 0 if there is no such option.
 u16 option_flags(Bytes word, std::initializer_list<Option> options) {
   const auto* found = std::ranges::find_if(
-      options, [&](const Option& it) { return equals_ignore_case(word, it.word); });
+      options, [&](const Option& option) { return equals_ignore_case(word, option.word); });
   return found == options.end() ? u16{0} : found->flags;
 }
 

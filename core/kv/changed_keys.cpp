@@ -20,7 +20,7 @@ u64 ChangedKeys::last_write_of(u64 hash) const {
   if (size_ == 0) return 0;
   for (u32 index = chain_heads_[bucket_of(hash)]; index >= oldest_;
        index = entries_[index].next_in_chain) {
-    if (entries_[index].row.hash == hash) return entries_[index].row.last_write;
+    if (entries_[index].write.hash == hash) return entries_[index].write.last_write;
   }
   return 0;
 }
@@ -29,22 +29,22 @@ void ChangedKeys::prefetch(u64 hash) const {
   if (size_ != 0) bitcask::prefetch_line(&chain_heads_[bucket_of(hash)]);
 }
 
-void ChangedKeys::put(const Row& row) {
+void ChangedKeys::put(const KeyWrite& write) {
   if (end_ >= entries_.size()) compact();
   for (const u32 index : {oldest_, end_}) {
     bitcask::prefetch_line(&entries_[(index + kPrefetchDistance) & (entries_.size() - 1)]);
   }
-  u32& chain_head = chain_heads_[bucket_of(row.hash)];
+  u32& chain_head = chain_heads_[bucket_of(write.hash)];
   u32 length = 0;
   for (u32* link = &chain_head; *link >= oldest_; link = &entries_[*link].next_in_chain, ++length) {
     Entry& entry = entries_[*link];
-    if (entry.row.hash != row.hash) continue;
+    if (entry.write.hash != write.hash) continue;
     entry.is_superseded = true;
     *link = entry.next_in_chain;
     size_ -= 1;
     break;
   }
-  entries_[end_] = {.row = row, .next_in_chain = chain_head};
+  entries_[end_] = {.write = write, .next_in_chain = chain_head};
   chain_head = end_++;
   size_ += 1;
   if (length > kChainLengthMax && !uses_siphash()) {
@@ -53,11 +53,11 @@ void ChangedKeys::put(const Row& row) {
   }
 }
 
-ChangedKeys::Row ChangedKeys::pop_oldest() {
+ChangedKeys::KeyWrite ChangedKeys::pop_oldest() {
   SNOWFLK_ASSERT(size_ > 0);
   while (entries_[oldest_].is_superseded) oldest_ += 1;
   size_ -= 1;
-  return entries_[oldest_++].row;
+  return entries_[oldest_++].write;
 }
 
 /// Moves the live entries to the front, and leaves space for three times as many.
@@ -65,9 +65,9 @@ void ChangedKeys::compact() {
   entries_.resize(std::max(entries_.size(), std::bit_ceil(4 * std::max<std::size_t>(size_, 2))));
   chain_heads_.assign(entries_.size(), 0);
   u32 end = 1;
-  for_each([&](Row row) {
-    entries_[end] = {.row = row,
-                     .next_in_chain = std::exchange(chain_heads_[bucket_of(row.hash)], end)};
+  for_each([&](KeyWrite write) {
+    entries_[end] = {.write = write,
+                     .next_in_chain = std::exchange(chain_heads_[bucket_of(write.hash)], end)};
     end += 1;
   });
   oldest_ = 1;

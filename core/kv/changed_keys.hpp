@@ -14,7 +14,7 @@ namespace snowflk::kv {
 
 class ChangedKeys {
  public:
-  struct Row {
+  struct KeyWrite {
     u64 hash = 0;
     /// Encodes the log index of the key's last write; see watch_table.hpp.
     u64 last_write = 0;
@@ -23,26 +23,26 @@ class ChangedKeys {
   explicit ChangedKeys(u64 secret) : slot_hash_(secret) {}
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  /// Returns the `Row::last_write` stored for `hash`, or 0 if the key is not in the table.
+  /// Returns the `KeyWrite::last_write` stored for `hash`, or 0 if the key is not in the table.
   [[nodiscard]] u64 last_write_of(u64 hash) const;
   void prefetch(u64 hash) const;
   /// Inserts or updates a key, and moves it to the end of the eviction order.
-  void put(const Row& row);
+  void put(const KeyWrite& write);
   /// Removes and returns the least recently written key. REQUIRES: size() > 0.
-  Row pop_oldest();
+  KeyWrite pop_oldest();
   void clear() { *this = ChangedKeys{slot_hash_.secret()}; }
   /// Calls visit(Row) for each key, the oldest first.
   template <class Visit>
   void for_each(Visit visit) const {
     for (u32 index = oldest_; index < end_; ++index) {
-      if (!entries_[index].is_superseded) visit(entries_[index].row);
+      if (!entries_[index].is_superseded) visit(entries_[index].write);
     }
   }
   [[nodiscard]] bool uses_siphash() const { return slot_hash_.uses_siphash(); }
 
  private:
   struct Entry {
-    Row row;
+    KeyWrite write;
     u32 next_in_chain = 0;  // index of the next entry in the hash chain
     bool is_superseded = false;
   };

@@ -23,9 +23,9 @@ constexpr std::array kFlagNames = std::to_array<FlagName>({
     {kReadOnly, "readonly", "@read"},
     {kDenyOom, "denyoom", ""},
     {kAdmin, "admin", "@admin"},
-    {kLoading, "loading", ""},
+    {kAllowedWhileLoading, "loading", ""},
     {kAllowedWithoutLeader, "stale", ""},
-    {kFast, "fast", "@fast"},
+    {kFastCommand, "fast", "@fast"},
     {kNoAuth, "no_auth", ""},
     {kHandledByServer, "noscript", "@connection"},
 });
@@ -177,17 +177,18 @@ class CommandReplyWriter {
   }
   void flags(const CommandSpec& spec) {
     std::vector<std::string_view> all;
-    for (const FlagName& row : kFlagNames) {
-      if ((spec.flags & row.flag) != 0) all.push_back(row.flag_name);
+    for (const FlagName& flag_entry : kFlagNames) {
+      if ((spec.flags & flag_entry.flag) != 0) all.push_back(flag_entry.flag_name);
     }
     write_name_set(all, out_);
   }
   void write_acl_categories(const CommandSpec& spec) {
     std::vector<std::string_view> all;
-    for (const FlagName& row : kFlagNames) {
-      if ((spec.flags & row.flag) != 0 && !row.category.empty()) all.push_back(row.category);
+    for (const FlagName& flag_entry : kFlagNames) {
+      if ((spec.flags & flag_entry.flag) != 0 && !flag_entry.category.empty())
+        all.push_back(flag_entry.category);
     }
-    if ((spec.flags & kFast) == 0) all.push_back("@slow");
+    if ((spec.flags & kFastCommand) == 0) all.push_back("@slow");
     if ((spec.flags & (kWrite | kReadOnly)) != 0) {
       const std::string_view non_string_category = spec.group == "bitmap" ? "@bitmap" : "@keyspace";
       all.push_back(spec.group == "string" ? "@string" : non_string_category);
@@ -205,7 +206,7 @@ class CommandReplyWriter {
       wire::append_bulk(map_builder.add("deprecated_since"), spec.deprecated_since);
       wire::append_bulk(map_builder.add("replaced_by"), spec.replaced_by);
     }
-    const auto all = arguments_of(spec.synopsis);
+    const auto all = parse_synopsis(spec.synopsis);
     if (!all.empty()) write_argument_docs(all, spec, map_builder.add("arguments"));
     wire::append_bulk(out_, spec.name);
     map_builder.write(protocol_, out_);
@@ -241,8 +242,8 @@ class CommandReplyWriter {
     SNOWFLK_ASSERT(last < words);
     const i32 count = (last - spec.first_key) / spec.key_step + 1;
     wire::append_array(out_, static_cast<u64>(count));
-    for (i32 at = spec.first_key; at <= last; at += spec.key_step) {
-      wire::append_bulk(out_, subcommand_args()[static_cast<std::size_t>(at)]);
+    for (i32 position = spec.first_key; position <= last; position += spec.key_step) {
+      wire::append_bulk(out_, subcommand_args()[static_cast<std::size_t>(position)]);
     }
   }
 

@@ -21,8 +21,8 @@ CommandError too_large_error(std::string_view what, u64 size, u64 limit) {
 class ExtraOperands {
  public:
   explicit ExtraOperands(const ParsedCommand& parsed_command) {
-    for (u32 at = 1; at < spec_of(parsed_command.op).operands; ++at) {
-      bitcask::store_le<i64>(bytes_.data() + size_, parsed_command.operands[at]);
+    for (u32 position = 1; position < spec_of(parsed_command.op).operands; ++position) {
+      bitcask::store_le<i64>(bytes_.data() + size_, parsed_command.operands[position]);
       size_ += sizeof(i64);
     }
   }
@@ -38,8 +38,10 @@ template <class Visit>
 void for_each_record(const ParsedCommand& parsed_command, Visit&& visit) {
   const bool carries_values = spec_of(parsed_command.op).has(kCarriesValues);
   SNOWFLK_ASSERT(!carries_values || parsed_command.keys.size() % 2 == 0);
-  for (std::size_t at = 0; at < parsed_command.keys.size(); at += carries_values ? 2 : 1) {
-    visit(parsed_command.keys[at], carries_values ? parsed_command.keys[at + 1] : Bytes{});
+  for (std::size_t position = 0; position < parsed_command.keys.size();
+       position += carries_values ? 2 : 1) {
+    visit(parsed_command.keys[position],
+          carries_values ? parsed_command.keys[position + 1] : Bytes{});
   }
   if (parsed_command.expected_value != nullptr) visit(Bytes{}, *parsed_command.expected_value);
   const ExtraOperands operands(parsed_command);
@@ -90,12 +92,12 @@ std::expected<Op, CommandError> encode_parsed(const ParsedCommand& parsed_comman
 
 void store_header(const ParsedCommand& parsed_command, u32 records, MutableBytes command) {
   SNOWFLK_ASSERT(command.size() >= kCommandHeaderBytes);
-  std::byte* at = command.data();
-  at[0] = std::byte{kCommandVersion};
-  at[1] = static_cast<std::byte>(parsed_command.op);
-  bitcask::store_le<u16>(at + 2, parsed_command.flags);
-  bitcask::store_le<u32>(at + 4, records);
-  bitcask::store_le<i64>(at + 8, parsed_command.operands[0]);
+  std::byte* position = command.data();
+  position[0] = std::byte{kCommandVersion};
+  position[1] = static_cast<std::byte>(parsed_command.op);
+  bitcask::store_le<u16>(position + 2, parsed_command.flags);
+  bitcask::store_le<u32>(position + 4, records);
+  bitcask::store_le<i64>(position + 8, parsed_command.operands[0]);
 }
 
 std::expected<void, CommandError> parse_default_args(std::span<const Bytes> words,
@@ -103,10 +105,10 @@ std::expected<void, CommandError> parse_default_args(std::span<const Bytes> word
   const std::size_t operands = spec_of(parsed_command.op).operands;
   SNOWFLK_ASSERT(words.size() >= operands);
   parsed_command.keys = words.first(words.size() - operands);
-  for (std::size_t at = 0; at < operands; ++at) {
-    const auto number = wire::parse_integer(as_text(words[parsed_command.keys.size() + at]));
+  for (std::size_t position = 0; position < operands; ++position) {
+    const auto number = wire::parse_integer(as_text(words[parsed_command.keys.size() + position]));
     if (!number) return std::unexpected(CommandError{std::string(kNotAnIntegerText)});
-    parsed_command.operands[at] = *number;
+    parsed_command.operands[position] = *number;
   }
   return {};
 }

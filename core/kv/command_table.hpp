@@ -26,9 +26,9 @@ inline constexpr u16 kWrite = 1;            // changes the data: goes through th
 inline constexpr u16 kReadOnly = 2;         // reads the data: goes through ReadIndex
 inline constexpr u16 kHandledByServer = 4;  // handled by the server, outside the core
 inline constexpr u16 kDenyOom = 8;          // refused when memory is short
-inline constexpr u16 kFast = 16;
+inline constexpr u16 kFastCommand = 16;
 inline constexpr u16 kAllowedWithoutLeader = 32;  // answered while there is no leader
-inline constexpr u16 kLoading = 64;               // answered while the node starts
+inline constexpr u16 kAllowedWhileLoading = 64;   // answered while the node starts
 inline constexpr u16 kAdmin = 128;
 inline constexpr u16 kNoAuth = 256;        // answered before the client has logged in
 inline constexpr u16 kNodeCommand = 512;   // handled by the node (machine/node_command.hpp)
@@ -70,8 +70,8 @@ class CommandTable {
  public:
   /// REQUIRES: sorted by name, in lower case.
   constexpr explicit CommandTable(std::span<const CommandSpec> rows) : rows_(rows) {
-    for (auto at = static_cast<u32>(rows.size()); at > 0; --at) {
-      first_row_[static_cast<u8>(rows[at - 1].name.front())] = at - 1;
+    for (auto position = static_cast<u32>(rows.size()); position > 0; --position) {
+      first_index_by_initial_[static_cast<u8>(rows[position - 1].name.front())] = position - 1;
     }
   }
 
@@ -84,7 +84,7 @@ class CommandTable {
 
  private:
   std::span<const CommandSpec> rows_;
-  std::array<u32, 256> first_row_{};  // index into `rows_` for each initial letter
+  std::array<u32, 256> first_index_by_initial_{};  // index into `rows_` for each initial letter
 };
 
 /// The commands of the key-value store.

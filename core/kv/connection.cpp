@@ -59,7 +59,7 @@ bool TransactionState::should_queue(const CommandSpec& spec) const {
 
 std::expected<void, CommandError> TransactionState::queue(std::span<const Bytes> args) {
   SNOWFLK_ASSERT(is_open);
-  if (is_refused) {
+  if (multi_was_rejected) {
     return std::unexpected{
         CommandError{"ERR command ignored because MULTI was rejected: send EXEC or DISCARD first"}};
   }

@@ -21,8 +21,9 @@ struct TransactionState {
   /// Adds a command to the transaction. REQUIRES: should_queue().
   std::expected<void, CommandError> queue(std::span<const Bytes> args);
 
-  bool is_open = false;       // between MULTI and EXEC or DISCARD
-  bool is_refused = false;    // MULTI was rejected; reject all commands until EXEC or DISCARD.
+  bool is_open = false;  // between MULTI and EXEC or DISCARD
+  bool multi_was_rejected =
+      false;                  // MULTI was rejected; reject all commands until EXEC or DISCARD.
   bool has_error = false;     // A command could not be queued.
   bool watch_failed = false;  // A WATCH has failed, so its keys count as changed.
   u64 commands = 0;

@@ -86,7 +86,9 @@ void mark_indeterminate(std::span<const CommandView> commands, machine::Change& 
   }
   for (const CommandView& command : commands) {
     if (is_read_only(command)) continue;
-    command.for_each_key([&](const CommandRecord& it) { keys.emplace_back(as_text(it.key)); });
+    command.for_each_key([&](const CommandRecord& record_with_key) {
+      keys.emplace_back(as_text(record_with_key.key));
+    });
   }
   for (const std::string& key : keys) {
     state.mark_damaged(as_bytes(key));

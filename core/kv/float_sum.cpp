@@ -43,9 +43,9 @@ class BigUnsigned {
   u32 divide(u32 divisor) {
     SNOWFLK_ASSERT(divisor != 0);
     u64 partial_remainder = 0;
-    for (std::size_t at = limbs_.size(); at-- > 0;) {
-      partial_remainder = partial_remainder << 32 | limbs_[at];
-      limbs_[at] = static_cast<u32>(partial_remainder / divisor);
+    for (std::size_t index = limbs_.size(); index-- > 0;) {
+      partial_remainder = partial_remainder << 32 | limbs_[index];
+      limbs_[index] = static_cast<u32>(partial_remainder / divisor);
       partial_remainder %= divisor;
     }
     trim();
@@ -76,9 +76,9 @@ class BigUnsigned {
     SNOWFLK_ASSERT(!(*this < other));
     limbs_.push_back(0);
     i64 carry = 0;
-    for (std::size_t at = 0; at < limbs_.size(); ++at) {
-      carry += limbs_[at] + (at < other.limbs_.size() ? sign * other.limbs_[at] : 0);
-      limbs_[at] = static_cast<u32>(carry);
+    for (std::size_t index = 0; index < limbs_.size(); ++index) {
+      carry += limbs_[index] + (index < other.limbs_.size() ? sign * other.limbs_[index] : 0);
+      limbs_[index] = static_cast<u32>(carry);
       carry >>= 32;
     }
     SNOWFLK_ASSERT(carry == 0);
@@ -117,10 +117,10 @@ i64 consume_sign(std::string_view& text) {
 
 /// Removes an exponent suffix such as "e-3" from `text` and returns its value.
 std::optional<i64> consume_exponent(std::string_view& text) {
-  const std::size_t at = text.find_first_of("eE");
-  if (at == std::string_view::npos) return 0;
-  std::string_view digits = text.substr(at + 1);
-  text = text.substr(0, at);
+  const std::size_t index = text.find_first_of("eE");
+  if (index == std::string_view::npos) return 0;
+  std::string_view digits = text.substr(index + 1);
+  text = text.substr(0, index);
   const i64 sign = consume_sign(digits);
   u32 power = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), power);

@@ -151,7 +151,7 @@ class KeyValueMachine final : public machine::Machine {
 
  private:
   WatchTable watches_;
-  u64 bulk_keys_ = kShippedBounds.bulk_keys;
+  u64 bulk_keys_ = kProductionBounds.bulk_keys;
 };
 
 class KeyValueType final : public Service {

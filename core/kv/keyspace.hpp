@@ -49,7 +49,8 @@ class StoredKeys final : public Keyspace {
  public:
   /// Read-only access: only the const methods may be called.
   explicit StoredKeys(const machine::Query& state) : state_(state) {}
-  StoredKeys(machine::Change& state, WatchTable& watches, u64 bulk_keys = kShippedBounds.bulk_keys)
+  StoredKeys(machine::Change& state, WatchTable& watches,
+             u64 bulk_keys = kProductionBounds.bulk_keys)
       : state_(state), change_(&state), watches_(&watches), bulk_keys_(bulk_keys) {}
 
   [[nodiscard]] bool has(Bytes key) const override { return state_.has(key); }

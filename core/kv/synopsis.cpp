@@ -66,7 +66,7 @@ void add_repetition(const std::vector<std::string_view>& names, std::vector<Argu
 
 }  // namespace
 
-std::vector<Argument> arguments_of(std::string_view synopsis) {
+std::vector<Argument> parse_synopsis(std::string_view synopsis) {
   constexpr std::string_view kEllipsis = " ...";
   std::vector<Argument> arguments;
   while (!synopsis.empty()) {

@@ -34,7 +34,7 @@ struct Argument {
   bool one_of = false;             // true if `parts` are alternatives, false if a sequence
   std::vector<Choice> parts = {};  // empty for a single argument or a bare keyword
 };
-std::vector<Argument> arguments_of(std::string_view synopsis);
+std::vector<Argument> parse_synopsis(std::string_view synopsis);
 
 /// The Redis arity: the argument count including the command name. -n means at least n.
 constexpr i32 arity_of(std::string_view synopsis) {

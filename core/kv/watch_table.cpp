@@ -12,21 +12,21 @@ namespace {
 
 constexpr std::string_view kWatchTableV1Magic = "watch table 1";
 constexpr std::string_view kWatchTableV2Magic = "watch table 2";
-constexpr std::size_t kWatchRowBytes = sizeof(u16) + sizeof(u64);
+constexpr std::size_t kSavedSlotBytes = sizeof(u16) + sizeof(u64);
 constexpr std::size_t kU64PairBytes = 2 * sizeof(u64);
 
 template <class First>
 void append_pair(First first, u64 second, std::vector<std::byte>& out) {
-  const std::size_t at = out.size();
-  out.resize(at + sizeof first + sizeof second);
-  bitcask::store_le(out.data() + at, first);
-  bitcask::store_le(out.data() + at + sizeof first, second);
+  const std::size_t position = out.size();
+  out.resize(position + sizeof first + sizeof second);
+  bitcask::store_le(out.data() + position, first);
+  bitcask::store_le(out.data() + position + sizeof first, second);
 }
 
 std::pair<u64, u64> read_u64_pair(Bytes& rest) {
   SNOWFLK_ASSERT(rest.size() >= kU64PairBytes);
-  const std::byte* const at = std::exchange(rest, rest.subspan(kU64PairBytes)).data();
-  return {bitcask::load_le<u64>(at), bitcask::load_le<u64>(at + sizeof(u64))};
+  const std::byte* const position = std::exchange(rest, rest.subspan(kU64PairBytes)).data();
+  return {bitcask::load_le<u64>(position), bitcask::load_le<u64>(position + sizeof(u64))};
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ void WatchTable::prefetch(Bytes key) const {
   recent_keys_.prefetch(hash);
 }
 
-void WatchTable::record_change(const ChangedKeys::Row& change) {
+void WatchTable::record_change(const ChangedKeys::KeyWrite& change) {
   if (std::exchange(slots_[change.hash % kSlots], change.last_write) == 0) used_slots_ += 1;
   if (!tracks_full_hashes_) return;
   recent_keys_.put(change);
@@ -73,14 +73,14 @@ void WatchTable::save(std::vector<std::byte>& out) const {
   if (!is_enabled()) return;
   if (tracks_full_hashes_) append_pair(exact_tracking_after_index_.value, recent_keys_.size(), out);
   recent_keys_.for_each(
-      [&](const ChangedKeys::Row& row) { append_pair(row.hash, row.last_write, out); });
+      [&](const ChangedKeys::KeyWrite& write) { append_pair(write.hash, write.last_write, out); });
   slots_.for_each([&](std::size_t slot, u64 last_write) {
     append_pair(static_cast<u16>(slot), last_write, out);
   });
 }
 
 u64 WatchTable::saved_bytes() const {
-  return recent_keys_.size() * kU64PairBytes + used_slots_ * kWatchRowBytes;
+  return recent_keys_.size() * kU64PairBytes + used_slots_ * kSavedSlotBytes;
 }
 
 bool WatchTable::load(Bytes snapshot) {
@@ -99,12 +99,12 @@ bool WatchTable::load(Bytes snapshot) {
     const auto [horizon, count] = read_u64_pair(snapshot);
     if (count > snapshot.size() / kU64PairBytes) return false;
     exact_tracking_after_index_ = {horizon};
-    for (u64 at = 0; at < count; ++at) {
+    for (u64 position = 0; position < count; ++position) {
       const auto [hash, last_write] = read_u64_pair(snapshot);
       recent_keys_.put({hash, last_write});
     }
   }
-  for (; snapshot.size() >= kWatchRowBytes; snapshot = snapshot.subspan(kWatchRowBytes)) {
+  for (; snapshot.size() >= kSavedSlotBytes; snapshot = snapshot.subspan(kSavedSlotBytes)) {
     const std::size_t slot = bitcask::load_le<u16>(snapshot.data());
     if (slot >= kSlots) return false;
     slots_[slot] = bitcask::load_le<u64>(snapshot.data() + sizeof(u16));

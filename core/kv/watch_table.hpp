@@ -69,14 +69,14 @@ class WatchTable {
   [[nodiscard]] bool load(Bytes snapshot);
 
  private:
-  void record_change(const ChangedKeys::Row& change);
+  void record_change(const ChangedKeys::KeyWrite& change);
 
   SparseSlots slots_;
   u64 used_slots_ = 0;
   bool tracks_full_hashes_ = false;
   ChangedKeys recent_keys_{0};
   LogIndex exact_tracking_after_index_;  // `recent_keys_` tracks every write after this log index.
-  u64 keys_max_ = kShippedBounds.changed_keys_max;
+  u64 keys_max_ = kProductionBounds.changed_keys_max;
 };
 
 }  // namespace snowflk::kv

@@ -30,9 +30,10 @@ std::optional<bitcask::RecordLocation> Change::find_derived_record(u32 value_num
   const auto sort_key = [](const bitcask::DurableDerivedRecord& it) {
     return std::pair{it.index, it.value_number};
   };
-  const std::pair wanted{entry_metadata_.index, value_number};
-  const auto found = std::ranges::lower_bound(payload_location_.derived, wanted, {}, sort_key);
-  if (found == payload_location_.derived.end() || sort_key(*found) != wanted) return std::nullopt;
+  const std::pair derived_key{entry_metadata_.index, value_number};
+  const auto found = std::ranges::lower_bound(payload_location_.derived, derived_key, {}, sort_key);
+  if (found == payload_location_.derived.end() || sort_key(*found) != derived_key)
+    return std::nullopt;
   return found->location;
 }
 

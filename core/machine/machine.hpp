@@ -211,7 +211,7 @@ enum class ApplyStatus : u8 {
 };
 
 /// The size limit of a machine's in-memory state. Larger state belongs in the Bitcask records.
-inline constexpr u64 kStateBytesMax = kShippedBounds.state_bytes_max;
+inline constexpr u64 kStateBytesMax = kProductionBounds.state_bytes_max;
 /// Since this protocol version, snapshots hold all state that affects apply(), and include field
 /// names.
 inline constexpr u16 kFullStateMinVersion = 5;

@@ -111,8 +111,10 @@ void Sessions::evict_over_limits() {
 void Sessions::save(std::vector<std::byte>& out) const {
   if (sessions_.empty()) return;
   trace::encode(bounds_, out);
-  for (const Session& it : sessions_) {
-    trace::encode(SavedSession{it.id, it.sequence, it.used_in, it.used_at, it.reply}, out);
+  for (const Session& stored_session : sessions_) {
+    trace::encode(SavedSession{stored_session.id, stored_session.sequence, stored_session.used_in,
+                               stored_session.used_at, stored_session.reply},
+                  out);
   }
 }
 
@@ -123,14 +125,15 @@ std::optional<Sessions> Sessions::load(Bytes snapshot) {
   if (!bounds) return std::nullopt;
   loaded.bounds_ = *bounds;
   while (!snapshot.empty()) {
-    const auto row = trace::decode<SavedSession>(snapshot);
-    if (!row || (loaded.size() != 0 && row->id <= loaded.sessions_.back().id)) return std::nullopt;
-    loaded.sessions_.push_back({.id = row->id,
-                                .sequence = row->sequence,
-                                .used_in = row->used_in,
-                                .used_at = row->used_at,
-                                .reply = {row->reply.begin(), row->reply.end()}});
-    loaded.bytes_ += row->reply.size();
+    const auto saved = trace::decode<SavedSession>(snapshot);
+    if (!saved || (loaded.size() != 0 && saved->id <= loaded.sessions_.back().id))
+      return std::nullopt;
+    loaded.sessions_.push_back({.id = saved->id,
+                                .sequence = saved->sequence,
+                                .used_in = saved->used_in,
+                                .used_at = saved->used_at,
+                                .reply = {saved->reply.begin(), saved->reply.end()}});
+    loaded.bytes_ += saved->reply.size();
   }
   return loaded;
 }

@@ -85,7 +85,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
   LogClock& clock = replicator_.clock();
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
-        requests_.on_leader_heard();
+        requests_.on_leader_contact();
         const bool has_capacity =
             disk_.accepts_entries(context, view.message.entry_count, view.payloads().size());
         replicator_.on_append_entries(context.now, *raft_, membership_, from, view, has_capacity);

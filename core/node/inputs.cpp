@@ -88,7 +88,8 @@ void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
   stop_deadline_ = context.now + shutdown_timeout(options_);
   // A node that is restarting from a snapshot may still have pending requests.
-  if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked() > 0) return;
+  if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked_request_count() > 0)
+    return;
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "shutdown requested");
 }
 
@@ -128,7 +129,7 @@ void Parts::on(const Context& context, const DiskDone& input) {
 void Parts::on(const Context& context, const DiskOpFailed& input) {
   const auto fail = [&](std::string_view reason) { halt(context, HaltKind::disk_failed, reason); };
   listing_.on_disk_error(input.lane, input.sequence);
-  if (repairer_.data_drop().owns_pending_disk_operations()) {
+  if (repairer_.data_discarder().owns_pending_disk_operations()) {
     return fail("the disk failed while the node was deleting its data to free space");
   }
   const bool in_background = input.lane == bitcask::Lane::background;
@@ -170,8 +171,8 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (read.status == bitcask::ReadStatus::failed) {
     return halt(context, HaltKind::disk_failed, "disk error while reading a log entry");
   }
-  if (read.place && !applier_.corruption_is_in_value()) {
-    return store_.enter_corrupt_state(*read.place, context.out());
+  if (read.corrupt_record && !applier_.corruption_is_in_value()) {
+    return store_.enter_corrupt_state(*read.corrupt_record, context.out());
   }
   // The remaining components handle their own read failures.
   if (!read.was_handled()) read = requests_.on_read(context, input);
@@ -182,7 +183,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (!read.was_handled()) read = installer_.on_read(context, input);
   if (!read.was_handled()) read = repairer_.on_read(context, input);
   if (read.status != bitcask::ReadStatus::corruption) return;
-  if (read.place) return on_corrupt_value(context, *read.place);
+  if (read.corrupt_record) return on_corrupt_value(context, *read.corrupt_record);
   compactor_.replace_corrupt_snapshot(context);
 }
 
@@ -193,7 +194,7 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
     return;
   }
   if (const ReadResult read = logged_configurations_.on_read(context, input); read.was_handled()) {
-    if (read.place) store_.enter_corrupt_state(*read.place, context.out());
+    if (read.corrupt_record) store_.enter_corrupt_state(*read.corrupt_record, context.out());
     if (read.status != bitcask::ReadStatus::failed) return;
     return halt(context, HaltKind::disk_failed, "disk error while reading a log entry");
   }

@@ -36,7 +36,7 @@ const LaggingFollowers& Node::lagging_followers() const {
 }
 
 std::size_t Node::pending_request_count() const {
-  return parts_->requests_.in_flight() + parts_->requests_.parked();
+  return parts_->requests_.in_flight() + parts_->requests_.parked_request_count();
 }
 std::size_t Node::proposed_request_count() const {
   return parts_->requests_.proposed_request_count();

@@ -123,7 +123,7 @@ class Parts {
   bool stopping_ = false;
   // The node is stopping and has stepped down, but clients still wait for entries that it proposed.
   bool draining_proposals_ = false;
-  bool more_work_ = false;  // more work is ready: request an immediate wake-up
+  bool has_more_work_now_ = false;  // more work is ready: request an immediate wake-up
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant successor_wait_deadline_ = kNever;
@@ -150,7 +150,7 @@ class Parts {
   Requests requests_;
   Repairer repairer_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopen_pending_, stopping_,
-                draining_proposals_, more_work_, refusing_reason_, stop_deadline_,
+                draining_proposals_, has_more_work_now_, refusing_reason_, stop_deadline_,
                 successor_wait_deadline_, last_transfer_term_, random_, incarnation_, listing_,
                 store_, restore_, logged_configurations_, raft_, applier_, reaper_, outbox_,
                 membership_, disk_, replicator_, auditor_, compactor_, catch_up_, installer_,

@@ -65,7 +65,7 @@ void Parts::cancel_background_work() {
   SNOWFLK_ASSERT(!raft_);
   restore_ = {};
   logged_configurations_ = {};
-  more_work_ = false;
+  has_more_work_now_ = false;
   compactor_.cancel();
   catch_up_.cancel();
   installer_.cancel(options_);
@@ -170,7 +170,7 @@ void Parts::start(const Context& context) {
   installer_.start(context);
   store_.release_recovered_entries();
   if (restore_.used_hint_copy()) compactor_.replace_corrupt_snapshot(context);
-  compactor_.start(context, restore_.last_hint_lacks_rows());
+  compactor_.start(context, restore_.last_hint_has_no_keys());
   compactor_.retain_log_for_repairs(context);
   repairer_.pause_scrub(context);
   phase_ = Phase::running;

@@ -1,5 +1,6 @@
 // After each input, polls every component once, within the step's budget, and computes the next
-// timer deadline. If that unblocks a component polled earlier, `more_work_` requests another step.
+// timer deadline. If that unblocks a component polled earlier, `has_more_work_now_` requests
+// another step.
 #include <algorithm>
 #include <utility>
 
@@ -18,8 +19,8 @@ void activate_version_if_due(const Requests::Dependencies& deps, Requests& reque
 /// Whether applying must pause until derived values (results of commands such as APPEND) are
 /// flushed. A small entry can compute a large value, which stays in memory until it is written.
 bool awaits_derived_flush(const Context& context) {
-  constexpr u16 kSince = 6;
-  return context.options.version >= kSince &&
+  constexpr u16 kMinProtocolVersion = 6;
+  return context.options.version >= kMinProtocolVersion &&
          context.store.buffered_derived_bytes() > context.options.bounds.derived_bytes_max;
 }
 
@@ -45,7 +46,7 @@ bool run_consistency_check(const Context& context, Auditor& auditor, Membership&
 /// started does not complete a shutdown in the same step, so that observers can see its recovered
 /// state.
 void Parts::poll_components(const Context& context, bool was_running) {
-  more_work_ = false;
+  has_more_work_now_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) {
     return fail_requests_and_halt(context);
   }
@@ -76,9 +77,9 @@ void Parts::poll_components(const Context& context, bool was_running) {
     const LogIndex previous_config_index = raft_->configuration_index();
     requests_.make_progress(deps);
     // A smaller quorum may have confirmed a ReadIndex round after the reads were polled.
-    if (raft_->configuration_index() != previous_config_index) more_work_ = true;
+    if (raft_->configuration_index() != previous_config_index) has_more_work_now_ = true;
   } while (replicator_.has_durable_message(store_));
-  if (requests_.needs_read_index_round(context)) more_work_ = true;
+  if (requests_.needs_read_index_round(context)) has_more_work_now_ = true;
   reaper_.make_progress(context.now, context.records(), options_.bounds);
   poll_storage(context);
   if (phase_ != Phase::running) return;
@@ -86,12 +87,13 @@ void Parts::poll_components(const Context& context, bool was_running) {
   // requests first, because the next leader could overwrite uncommitted entries. A sole voter has
   // no successor and keeps leading.
   if (stopping_ && context.is_leader() && !context.is_only_voter() &&
-      requests_.proposed_request_count() + requests_.reading() == 0) {
+      requests_.proposed_request_count() + requests_.pending_read_count() == 0) {
     successor_wait_deadline_ =
         std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     resign_leadership(context, raft::StepDownReason::stopping, true);
   }
-  more_work_ |= run_consistency_check(context, auditor_, membership_, catch_up_.sender().active());
+  has_more_work_now_ |=
+      run_consistency_check(context, auditor_, membership_, catch_up_.sender().active());
   if (stopping_ && was_running) poll_shutdown(context);
 }
 
@@ -123,12 +125,12 @@ void Parts::poll_storage(const Context& context) {
   };
   const auto before = snapshot_transfer_state();
   if (disk_.poll_free_space(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  const auto blocks_follower_snapshot = [&] {
+  const auto cannot_serve_snapshot = [&] {
     return compactor_.lacks_space_to_rewrite(store_) && CatchUp::follower_needs_snapshot(context) &&
            !membership_.successor(context).nobody();
   };
-  const bool blocks_snapshot = blocks_follower_snapshot();
-  if (blocks_snapshot || disk_.should_yield_leadership(context)) {
+  const bool could_not_serve_snapshot = cannot_serve_snapshot();
+  if (could_not_serve_snapshot || disk_.should_yield_leadership(context)) {
     resign_leadership(context, raft::StepDownReason::disk_full, true);
   }
   if (options_.compacts) compact(context);
@@ -139,12 +141,13 @@ void Parts::poll_storage(const Context& context) {
                            .has_snapshot = compactor_.has_intact_snapshot(store_)});
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
-  if (snapshot_transfer_state() != before) more_work_ = true;
-  if (!blocks_snapshot && blocks_follower_snapshot()) more_work_ = true;
-  const bool awaited_space = disk_.awaits_space();
+  if (snapshot_transfer_state() != before) has_more_work_now_ = true;
+  if (!could_not_serve_snapshot && cannot_serve_snapshot()) has_more_work_now_ = true;
+  const bool was_waiting_for_space = disk_.awaits_space();
   if (const auto why = disk_.check_for_stall(context)) resign_leadership(context, *why, false);
-  if (!awaited_space || disk_.awaits_space()) return;
-  if (requests_.parked() != 0 || may_append_internal_entry(context, membership_)) more_work_ = true;
+  if (!was_waiting_for_space || disk_.awaits_space()) return;
+  if (requests_.parked_request_count() != 0 || may_append_internal_entry(context, membership_))
+    has_more_work_now_ = true;
 }
 
 /// Gives up leadership: tries one transfer per term, and steps down if that fails. If `waits` is
@@ -159,7 +162,7 @@ void Parts::resign_leadership(const Context& context, raft::StepDownReason why, 
   }
   if (waits && !raft_->transferee().nobody()) return;
   step_down(context, why);
-  more_work_ = true;  // Components that were already polled must see the role change.
+  has_more_work_now_ = true;  // Components that were already polled must see the role change.
 }
 
 /// Handles an unreachable transfer target. A leader that has to resign picks another target;
@@ -199,7 +202,7 @@ void Parts::apply_committed(const Context& context) {
     // the digest at every non-command entry, such as a version entry or a new leader's no-op.
     const raft::EntryKind kind = raft_->log().entry(entry->index).kind;
     if (kind != raft::EntryKind::command &&
-        membership_.versions().in_use(entry->index) >= wire::CompareRequest::kSince) {
+        membership_.versions().in_use(entry->index) >= wire::CompareRequest::kMinProtocolVersion) {
       context.replica.restart_digest();
     }
     if (entry->needed_corrupt_value) context.emit(CorruptValueSkipped{.index = entry->index});
@@ -229,7 +232,7 @@ void Parts::compact(const Context& context) {
   const bool was_sending = catch_up_.sender().active();
   if (!options_.compacts_on_request) catch_up_.enforce_retention_limit(context, disk_space);
   if (was_sending && !catch_up_.sender().active()) {
-    more_work_ = true;  // The next transfer may exceed the log retention limit too.
+    has_more_work_now_ = true;  // The next transfer may exceed the log retention limit too.
   }
   const Compactor::Outcome outcome =
       compactor_.make_progress(context, membership_,
@@ -238,7 +241,7 @@ void Parts::compact(const Context& context) {
                                 .rebuild_needs_snapshot = catch_up_.rebuild_needs_snapshot(context),
                                 .last_timestamp = replicator_.clock().applied_timestamp(context),
                                 .files = listing_.files()});
-  if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
+  if (outcome.has_more_work || outcome.took_snapshot) has_more_work_now_ = true;
   if (outcome.compaction_idle) catch_up_.on_compaction_idle();
   if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
@@ -252,9 +255,9 @@ void Parts::receive_snapshot(const Context& context) {
   const bool lacked_space = installer_.lacks_space();
   const bool has_more =
       installer_.make_progress(context, raft_ ? context.term() : repairer_.sender_term());
-  if (has_more || (lacked_space && !installer_.lacks_space())) more_work_ = true;
+  if (has_more || (lacked_space && !installer_.lacks_space())) has_more_work_now_ = true;
   if (!installer_.is_installing()) return;
-  more_work_ = true;
+  has_more_work_now_ = true;
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
@@ -286,7 +289,7 @@ void Parts::repair(const Context& context) {
     // Once the files are deleted, recovery finds the data missing and requests a snapshot.
     if (!disk_is_idle()) return;
     cancel_background_work();
-    if (!repairer_.data_drop().make_progress(listing_.files(), context.out().disk)) return;
+    if (!repairer_.data_discarder().make_progress(listing_.files(), context.out().disk)) return;
     phase_ = Phase::booting;  // Keeps reopen() from emitting `Repaired`.
     return reopen(context);
   }
@@ -312,14 +315,16 @@ void Parts::flush(const Context& context) {
   const bool had_space = !disk_.out_of_space(context);
   const bool awaited_derived_flush = awaits_derived_flush(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
-  if (awaited_derived_flush && !awaits_derived_flush(context)) more_work_ = true;
-  if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader must step down.
+  if (awaited_derived_flush && !awaits_derived_flush(context)) has_more_work_now_ = true;
+  if (had_space && disk_.out_of_space(context))
+    has_more_work_now_ = true;  // A leader must step down.
   // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
   // snapshot.
-  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) more_work_ = true;
+  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations)
+    has_more_work_now_ = true;
   if (!options_.compacts) return;
   if (store_.sealed_segments() != sealed_segments_before || (store_.is_log_idle() && !was_idle)) {
-    more_work_ = true;
+    has_more_work_now_ = true;
   }
 }
 
@@ -342,13 +347,15 @@ void Parts::finalize_effects(const Context& context) {
 }
 
 Instant Parts::deadline(const Context& context) const {
-  if (more_work_ && phase_ != Phase::stopped) return Instant{0};
+  if (has_more_work_now_ && phase_ != Phase::stopped) return Instant{0};
   if (can_halt_immediately()) return Instant{0};
   switch (phase_) {
     case Phase::stopped: return kNever;
     case Phase::waiting:
-      return std::min({store_.deadline(), requests_.expiry(), membership_.deadline()});
-    case Phase::booting: return std::min({store_.deadline(), requests_.expiry(), stop_deadline_});
+      return std::min(
+          {store_.deadline(), requests_.next_request_timeout(), membership_.deadline()});
+    case Phase::booting:
+      return std::min({store_.deadline(), requests_.next_request_timeout(), stop_deadline_});
     case Phase::refusing:
       if (installer_.is_installing()) return store_.deadline();
       if (repairer_.is_discarding_data() || !is_repairing() || !repairer_.is_in_progress()) {

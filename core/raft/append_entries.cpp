@@ -18,7 +18,7 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
   SNOWFLK_ASSERT(role_ != Role::leader);  // Election Safety: one leader per term.
   // "If AppendEntries RPC received from new leader: convert to follower"
   become_follower(now, from, out);
-  leader_heard_at_ = now;
+  last_leader_contact_at_ = now;
   reset_election_deadline(now);
 
   // 2. "Reply false if log doesn't contain an entry at prevLogIndex whose term matches

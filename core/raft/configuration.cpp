@@ -77,13 +77,13 @@ std::optional<Configuration> Configuration::decode(Bytes payload) {
   if (!head || head->members > kMembersMax) return {};
   std::vector<Member> members;
   for (u32 i = 0; i < head->members; ++i) {
-    const auto row = trace::decode<EncodedMember>(payload);
-    if (!row) return {};
-    members.push_back({.id = row->id,
-                       .is_voter = row->is_voter,
-                       .is_outgoing = row->is_outgoing,
-                       .directory = row->directory,
-                       .address = std::string{as_text(row->address)}});
+    const auto encoded = trace::decode<EncodedMember>(payload);
+    if (!encoded) return {};
+    members.push_back({.id = encoded->id,
+                       .is_voter = encoded->is_voter,
+                       .is_outgoing = encoded->is_outgoing,
+                       .directory = encoded->directory,
+                       .address = std::string{as_text(encoded->address)}});
   }
   if (!payload.empty()) return {};
   return of(std::move(members), head->highest);

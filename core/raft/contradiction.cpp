@@ -73,7 +73,8 @@ std::optional<Contradiction> Raft::find_append_contradiction(
 NodeId Raft::leader_of_term(Term term) const {
   if (term != hard_state_.current_term) return NodeId{};
   if (!leader_.nobody()) return leader_;
-  return term == seen_.hard_state.current_term ? seen_.leader : NodeId{};
+  return term == last_checked_state_.hard_state.current_term ? last_checked_state_.leader
+                                                             : NodeId{};
 }
 
 }  // namespace snowflk::raft

@@ -55,11 +55,14 @@ bool Raft::count_vote(NodeId voter) {
 /// The election restriction (§5.4.1): whether a candidate with this last entry may get our vote.
 bool Raft::is_log_eligible(Term last_term, LogIndex last_index) const {
   const bool has_required_entry =
-      std::pair{last_term, last_index} >= std::pair{required_.term, required_.last};
+      std::pair{last_term, last_index} >=
+      std::pair{required_log_position_.term, required_log_position_.last};
   return has_required_entry && log_.up_to_date(last_term, last_index);
 }
 
-void Raft::require_entry(LogIndex index, Term term) { required_ = {.last = index, .term = term}; }
+void Raft::require_entry(LogIndex index, Term term) {
+  required_log_position_ = {.last = index, .term = term};
+}
 
 bool Raft::may_campaign(Instant now) const {
   return is_needed_as_candidate() && is_log_eligible(log_.last_term(), log_.last_index()) &&
@@ -150,7 +153,7 @@ void Raft::become_leader(Instant now, Output& out) {
     progress.last_contact = now;
   }
   read_round_ = 0;
-  read_round_wanted_ = false;
+  needs_next_read_round_ = false;
   quorum_deadline_ = now + options_.election_timeout_max;
   // §8: "Raft handles this by having each leader commit a blank no-op entry into the log at the
   // start of its term." It also lets entries of earlier terms commit (§5.4.2).
@@ -188,7 +191,7 @@ bool Raft::has_active_leader(Instant now) const {
   if (!options_.leader_stickiness) return false;
   if (role_ == Role::leader) return true;
   if (leader_.nobody()) return false;
-  return now < leader_heard_at_ + options_.election_timeout_min;
+  return now < last_leader_contact_at_ + options_.election_timeout_min;
 }
 
 }  // namespace snowflk::raft

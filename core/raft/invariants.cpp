@@ -27,19 +27,20 @@ void Raft::check_invariants() {
   if (role_ == Role::leader) check_leader();
   if (options_.check_expensive_invariants) check_log();
   check_transition();
-  seen_ = capture_state();
-  seen_.log_changes = log_.changes();
+  last_checked_state_ = capture_state();
+  last_checked_state_.log_changes = log_.changes();
 }
 
 Raft::CheckedState Raft::capture_state() const {
-  const bool same_term = hard_state_.current_term == seen_.hard_state.current_term;
-  return CheckedState{.hard_state = hard_state_,
-                      .commit_index = commit_index_,
-                      .commit_term = log_.term_at(commit_index_),
-                      .last_index = log_.last_index(),
-                      .last_term = log_.last_term(),
-                      .leader = same_term && leader_.nobody() ? seen_.leader : leader_,
-                      .role = role_};
+  const bool same_term = hard_state_.current_term == last_checked_state_.hard_state.current_term;
+  return CheckedState{
+      .hard_state = hard_state_,
+      .commit_index = commit_index_,
+      .commit_term = log_.term_at(commit_index_),
+      .last_index = log_.last_index(),
+      .last_term = log_.last_term(),
+      .leader = same_term && leader_.nobody() ? last_checked_state_.leader : leader_,
+      .role = role_};
 }
 
 void Raft::check_state() const {
@@ -52,7 +53,7 @@ void Raft::check_state() const {
   if (role_ == Role::leader) return;
   SNOWFLK_ASSERT(leader_ != options_.self);
   SNOWFLK_ASSERT(pending_reads_.empty());
-  SNOWFLK_ASSERT(!read_round_wanted_);
+  SNOWFLK_ASSERT(!needs_next_read_round_);
   SNOWFLK_ASSERT(transferee_.nobody());
 }
 
@@ -98,13 +99,13 @@ void Raft::check_reads() const {
     round = pending.round;
   }
   if (waiting) SNOWFLK_ASSERT(!committed_in_current_term());
-  SNOWFLK_ASSERT(read_round_wanted_ == (round > read_round_));
+  SNOWFLK_ASSERT(needs_next_read_round_ == (round > read_round_));
 }
 
 /// Checks only the uncommitted and the newest entries, since the others do not change. Checking the
 /// terms is expensive, so it is done only after the log has changed.
 void Raft::check_log() const {
-  if (log_.changes() != seen_.log_changes) check_terms();
+  if (log_.changes() != last_checked_state_.log_changes) check_terms();
   u64 uncommitted = 0;
   for (const EntryInfo& entry : log_.entries_from(commit_index_.next())) uncommitted += entry.size;
   SNOWFLK_ASSERT(uncommitted == uncommitted_bytes_);
@@ -127,26 +128,27 @@ void Raft::check_terms() const {
 
 void Raft::check_transition() const {
   // "latest term server has seen (... increases monotonically)"
-  SNOWFLK_ASSERT(hard_state_.current_term >= seen_.hard_state.current_term);
+  SNOWFLK_ASSERT(hard_state_.current_term >= last_checked_state_.hard_state.current_term);
   // "index of highest log entry known to be committed (... increases monotonically)"
-  SNOWFLK_ASSERT(commit_index_ >= seen_.commit_index);
+  SNOWFLK_ASSERT(commit_index_ >= last_checked_state_.commit_index);
   // State Machine Safety: committed entries never change.
-  SNOWFLK_ASSERT(log_.term_at(seen_.commit_index) == seen_.commit_term);
-  if (hard_state_.current_term == seen_.hard_state.current_term) check_same_term();
+  SNOWFLK_ASSERT(log_.term_at(last_checked_state_.commit_index) == last_checked_state_.commit_term);
+  if (hard_state_.current_term == last_checked_state_.hard_state.current_term) check_same_term();
 }
 
 void Raft::check_same_term() const {
   // Within a term the vote is set at most once.
-  if (!seen_.hard_state.voted_for.nobody()) {
-    SNOWFLK_ASSERT(hard_state_.voted_for == seen_.hard_state.voted_for);
+  if (!last_checked_state_.hard_state.voted_for.nobody()) {
+    SNOWFLK_ASSERT(hard_state_.voted_for == last_checked_state_.hard_state.voted_for);
   }
   // A term has one leader. This server may lose contact with it, but may not know another one.
-  if (!seen_.leader.nobody() && !leader_.nobody()) SNOWFLK_ASSERT(leader_ == seen_.leader);
-  if (seen_.role != Role::leader) return;
+  if (!last_checked_state_.leader.nobody() && !leader_.nobody())
+    SNOWFLK_ASSERT(leader_ == last_checked_state_.leader);
+  if (last_checked_state_.role != Role::leader) return;
   // Leader Append-Only: "a leader never overwrites or deletes entries in its log".
   if (role_ != Role::leader) return;
-  SNOWFLK_ASSERT(log_.last_index() >= seen_.last_index);
-  SNOWFLK_ASSERT(log_.term_at(seen_.last_index) == seen_.last_term);
+  SNOWFLK_ASSERT(log_.last_index() >= last_checked_state_.last_index);
+  SNOWFLK_ASSERT(log_.term_at(last_checked_state_.last_index) == last_checked_state_.last_term);
 }
 
 }  // namespace snowflk::raft

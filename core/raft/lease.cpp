@@ -20,7 +20,8 @@ Duration drift_adjusted_lease(Duration granted, u32 drift_ppm) {
 }  // namespace
 
 bool Raft::wants_lease() const {
-  return uses_leases_ && role_ == Role::leader && lease_ended_in_ != hard_state_.current_term;
+  return uses_leases_ && role_ == Role::leader &&
+         lease_disabled_in_term_ != hard_state_.current_term;
 }
 
 bool Raft::has_lease(Instant now) const {
@@ -43,7 +44,7 @@ void Raft::request_leases(Instant now, Output& out) {
 
 void Raft::on(Instant now, NodeId from, const LeaseRequest& m, Output& out) {
   if (m.term < hard_state_.current_term || from != leader_ || role_ == Role::leader) return;
-  const Duration duration = std::min(m.duration, promise_max_);
+  const Duration duration = std::min(m.duration, grantable_lease_max_);
   if (duration == Duration{}) return;
   keep_promise(now + duration);
   send(from, Gate::open, LeaseGrant{.term = m.term, .sent_at = m.sent_at, .duration = duration},

@@ -126,7 +126,7 @@ bool Raft::is_needed_as_candidate() const {
   if (is_voter()) return true;
   if (configuration_index() <= commit_index_) return false;
   const Configured* before = log_.configured_at(configuration_index().previous());
-  return (before != nullptr ? before->configuration : first_configuration_).votes(options_.self);
+  return (before != nullptr ? before->configuration : initial_configuration_).votes(options_.self);
 }
 
 }  // namespace snowflk::raft

@@ -199,7 +199,7 @@ struct ReadRoundReply {
 struct TimeoutNow {
   static constexpr std::string_view kName = "timeout_now";
   static constexpr u8 kFrameKind = 15;
-  static constexpr u16 kSince = kWholeRaftSince;
+  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   SNOWFLK_FIELDS(TimeoutNow, term);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
@@ -210,7 +210,7 @@ struct TimeoutNow {
 struct TransferVote {
   static constexpr std::string_view kName = "transfer_vote";
   static constexpr u8 kFrameKind = 33;
-  static constexpr u16 kSince = kWholeRaftSince;
+  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   LogIndex last_log_index;
   Term last_log_term;
@@ -228,7 +228,7 @@ inline constexpr Duration kLeaseMax = seconds(3600);
 struct LeaseRequest {
   static constexpr std::string_view kName = "lease_request";
   static constexpr u8 kFrameKind = 34;
-  static constexpr u16 kSince = kWholeRaftSince;
+  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   Instant sent_at;    // by the leader's clock
   Duration duration;  // above 0, at most an hour
@@ -242,7 +242,7 @@ struct LeaseRequest {
 struct LeaseGrant {
   static constexpr std::string_view kName = "lease_grant";
   static constexpr u8 kFrameKind = 35;
-  static constexpr u16 kSince = kWholeRaftSince;
+  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   Instant sent_at;  // copied from the request
   Duration duration;

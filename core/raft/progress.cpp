@@ -7,16 +7,17 @@ namespace snowflk::raft {
 
 void Inflight::add(LogIndex last, u64 bytes) {
   SNOWFLK_ASSERT(count_ < kMessagesMax);
-  sent_[(first_ + count_) % kMessagesMax] = SentMessage{.last = last, .bytes = bytes};
+  inflight_messages_[(oldest_message_slot_ + count_) % kMessagesMax] =
+      SentMessage{.last = last, .bytes = bytes};
   count_ += 1;
   bytes_ += bytes;
 }
 
 void Inflight::acknowledge(LogIndex match) {
-  while (count_ > 0 && sent_[first_].last <= match) {
-    SNOWFLK_ASSERT(bytes_ >= sent_[first_].bytes);
-    bytes_ -= sent_[first_].bytes;
-    first_ = (first_ + 1) % kMessagesMax;
+  while (count_ > 0 && inflight_messages_[oldest_message_slot_].last <= match) {
+    SNOWFLK_ASSERT(bytes_ >= inflight_messages_[oldest_message_slot_].bytes);
+    bytes_ -= inflight_messages_[oldest_message_slot_].bytes;
+    oldest_message_slot_ = (oldest_message_slot_ + 1) % kMessagesMax;
     count_ -= 1;
   }
 }

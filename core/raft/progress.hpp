@@ -29,7 +29,7 @@ class Inflight {
   /// The last index of the message at position `at`, oldest first. REQUIRES: at < count().
   [[nodiscard]] LogIndex last_of(std::size_t at) const {
     SNOWFLK_ASSERT(at < count_);
-    return sent_[(first_ + at) % kMessagesMax].last;
+    return inflight_messages_[(oldest_message_slot_ + at) % kMessagesMax].last;
   }
   void add(LogIndex last, u64 bytes);
   /// Forgets the messages that end at or before `match`.
@@ -45,11 +45,11 @@ class Inflight {
     u64 bytes = 0;
     SNOWFLK_STATE(last, bytes);
   };
-  std::array<SentMessage, kMessagesMax> sent_{};
-  std::size_t first_ = 0;
+  std::array<SentMessage, kMessagesMax> inflight_messages_{};
+  std::size_t oldest_message_slot_ = 0;
   std::size_t count_ = 0;
   u64 bytes_ = 0;
-  SNOWFLK_STATE(sent_, first_, count_, bytes_);
+  SNOWFLK_STATE(inflight_messages_, oldest_message_slot_, count_, bytes_);
 };
 
 struct Progress {
@@ -58,11 +58,11 @@ struct Progress {
   // "for each server, index of highest log entry known to be replicated on server"
   LogIndex match_index;
   ProgressState state = ProgressState::probe;
-  bool probe_sent = false;            // in `probe`: paused until a reply or the next heartbeat
-  LogIndex commit_sent;               // highest leader_commit sent to the follower
-  u64 read_round = 0;                 // highest ReadRound that the follower has acknowledged
-  Instant last_contact;               // time of the follower's last reply in this term
-  Instant promised_until = kLongAgo;  // expiry of the lease it granted, on the leader's clock
+  bool probe_sent = false;                // in `probe`: paused until a reply or the next heartbeat
+  LogIndex commit_sent;                   // highest leader_commit sent to the follower
+  u64 read_round = 0;                     // highest ReadRound that the follower has acknowledged
+  Instant last_contact;                   // time of the follower's last reply in this term
+  Instant promised_until = kDistantPast;  // expiry of the lease it granted, on the leader's clock
   Inflight inflight;
   SNOWFLK_STATE(next_index, match_index, state, probe_sent, commit_sent, read_round, last_contact,
                 promised_until, inflight);

@@ -25,19 +25,19 @@ Term term_of(const Message& message) {
 Raft::Raft(const Options& options, const HardState& hard_state, Log log, LogIndex commit_index,
            const Prng& random, Instant now)
     : options_(options),
-      first_configuration_(options.voters),
+      initial_configuration_(options.voters),
       hard_state_(hard_state),
       log_(std::move(log)),
       commit_index_(commit_index),
       random_(random),
-      leader_heard_at_(now - options.election_timeout_max) {
+      last_leader_contact_at_(now - options.election_timeout_max) {
   check_options();
   SNOWFLK_ASSERT(commit_index_ <= log_.last_index());
   SNOWFLK_ASSERT(log_.last_term() <= hard_state_.current_term);
   for (LogIndex i = commit_index_.next(); i <= log_.last_index(); i = i.next()) {
     uncommitted_bytes_ += log_.entry(i).size;
   }
-  seen_ = capture_state();
+  last_checked_state_ = capture_state();
   reset_election_deadline(now);
   // A single voter starts an election at once: there is no leader to wait for, and no vote to
   // split. This holds only at the start: after stepping down, perhaps because the disk is full, it
@@ -60,7 +60,7 @@ void Raft::on(Instant now, NodeId from, const Message& message, const Entries& e
     if (std::holds_alternative<RequestVote>(message) && has_active_leader(now)) return;
     if (std::holds_alternative<RequestVote>(message) && is_promised(now)) return;
     // The previous leader gave up its lease when it sent TimeoutNow, so it is safe to vote.
-    if (std::holds_alternative<TransferVote>(message)) promised_until_ = kLongAgo;
+    if (std::holds_alternative<TransferVote>(message)) votes_withheld_until_ = kDistantPast;
     adopt_term(now, from, term, out);
   }
   std::visit(Overloaded{[&](const AppendEntries& m) { on(now, from, m, entries, out); },

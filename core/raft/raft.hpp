@@ -45,11 +45,11 @@ struct Options {
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
-  u32 entries_per_message_max = kShippedBounds.entries_per_message_max;
+  u32 entries_per_message_max = kProductionBounds.entries_per_message_max;
   u64 bytes_per_message_max = 1ULL << 20;
-  u32 inflight_messages_max = kShippedBounds.inflight_messages_max;  // <= Inflight::kMessagesMax
-  u64 inflight_bytes_max = kShippedBounds.inflight_bytes_max;
-  u64 peer_reads_max = kShippedBounds.peer_reads_max;
+  u32 inflight_messages_max = kProductionBounds.inflight_messages_max;  // <= Inflight::kMessagesMax
+  u64 inflight_bytes_max = kProductionBounds.inflight_bytes_max;
+  u64 peer_reads_max = kProductionBounds.peer_reads_max;
   bool check_quorum = true;       // step down without contact to a quorum (thesis §6.2)
   bool leader_stickiness = true;  // deny votes while a leader is active (thesis §4.2.3)
   bool joint_changes = true;      // if false, single-voter changes take one entry (thesis §4.1)
@@ -128,7 +128,7 @@ class Raft {
 
   /// The latest configuration in the log, "regardless of whether the entry is committed" (§6).
   [[nodiscard]] const Configuration& configuration() const {
-    return log_.configurations().empty() ? first_configuration_
+    return log_.configurations().empty() ? initial_configuration_
                                          : log_.configurations().back().configuration;
   }
   /// The log index of configuration(), or 0 for the initial configuration.
@@ -183,19 +183,21 @@ class Raft {
   /// Makes this server request leases and use them for reads whenever it is the leader.
   void use_leases() { uses_leases_ = true; }
   /// Disables lease-based reads for the rest of the current term.
-  void end_lease() { lease_ended_in_ = hard_state_.current_term; }
+  void end_lease() { lease_disabled_in_term_ = hard_state_.current_term; }
   [[nodiscard]] bool has_ended_lease() const {
     return uses_leases_ && role_ == Role::leader && !wants_lease();
   }
   [[nodiscard]] bool has_lease(Instant now) const;
   /// Sets the longest lease that this server grants; 0 grants none. The caller must have persisted
   /// `longest`, and must call `keep_promise()` for that duration after every restart.
-  void allow_promises(Duration longest) { promise_max_ = longest; }
+  void allow_promises(Duration longest) { grantable_lease_max_ = longest; }
   /// Prevents this server from voting or campaigning before `until`.
-  void keep_promise(Instant until) { promised_until_ = std::max(promised_until_, until); }
+  void keep_promise(Instant until) {
+    votes_withheld_until_ = std::max(votes_withheld_until_, until);
+  }
   /// Whether a lease that this server granted still prevents it from voting or campaigning.
-  [[nodiscard]] bool is_promised(Instant now) const { return now < promised_until_; }
-  [[nodiscard]] Instant promised_until() const { return promised_until_; }
+  [[nodiscard]] bool is_promised(Instant now) const { return now < votes_withheld_until_; }
+  [[nodiscard]] Instant promised_until() const { return votes_withheld_until_; }
 
   // ---- State ---------------------------------------------------------------------------------
 
@@ -344,7 +346,7 @@ class Raft {
   [[nodiscard]] CheckedState capture_state() const;
 
   Options options_;
-  Configuration first_configuration_;
+  Configuration initial_configuration_;
 
   // "Persistent state on all servers" and "Volatile state on all servers"
   HardState hard_state_;
@@ -356,11 +358,11 @@ class Raft {
   VoteSet votes_;  // pre-votes while a pre-candidate
   Prng random_;
   Instant election_deadline_;
-  Instant leader_heard_at_;
+  Instant last_leader_contact_at_;
   u64 uncommitted_bytes_ = 0;
-  TermRun required_;                   // a candidate's log must reach this; see require_entry()
-  Instant promised_until_ = kLongAgo;  // expiry of the lease that this server granted
-  Duration promise_max_;               // the longest lease that this server may grant
+  TermRun required_log_position_;  // a candidate's log must reach this; see require_entry()
+  Instant votes_withheld_until_ = kDistantPast;  // expiry of the lease that this server granted
+  Duration grantable_lease_max_;                 // the longest lease that this server may grant
 
   // "Volatile state on leaders"; one for each member, in the order of the configuration.
   std::vector<Progress> progress_;
@@ -368,20 +370,21 @@ class Raft {
   Instant quorum_deadline_;
   std::vector<PendingRead> pending_reads_;
   u64 read_round_ = 0;
-  bool read_round_wanted_ = false;
+  bool needs_next_read_round_ = false;
   NodeId transferee_;
   Instant transfer_deadline_ = kNever;
-  bool timeout_sent_ = false;  // TimeoutNow was sent to `transferee_`
+  bool timeout_now_sent_ = false;  // TimeoutNow was sent to `transferee_`
   bool uses_leases_ = false;
-  Term lease_ended_in_;
+  Term lease_disabled_in_term_;
 
-  CheckedState seen_;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_, first_configuration_), hard_state_, log_, commit_index_,
-                role_, leader_, votes_, random_, election_deadline_, leader_heard_at_,
-                uncommitted_bytes_, required_, promised_until_, promise_max_, progress_,
-                heartbeat_deadline_, quorum_deadline_, pending_reads_, read_round_,
-                read_round_wanted_, transferee_, transfer_deadline_, timeout_sent_, uses_leases_,
-                lease_ended_in_, seen_);
+  CheckedState last_checked_state_;
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_, initial_configuration_), hard_state_, log_,
+                commit_index_, role_, leader_, votes_, random_, election_deadline_,
+                last_leader_contact_at_, uncommitted_bytes_, required_log_position_,
+                votes_withheld_until_, grantable_lease_max_, progress_, heartbeat_deadline_,
+                quorum_deadline_, pending_reads_, read_round_, needs_next_read_round_, transferee_,
+                transfer_deadline_, timeout_now_sent_, uses_leases_, lease_disabled_in_term_,
+                last_checked_state_);
 };
 
 }  // namespace snowflk::raft

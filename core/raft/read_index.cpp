@@ -55,7 +55,7 @@ void Raft::start_waiting_reads(Output& out) {
     pending.index = std::max(pending.index, commit_index_);
     pending.round = read_round_ + 1;
   }
-  read_round_wanted_ = true;
+  needs_next_read_round_ = true;
   if (!round_in_flight) start_read_round(out);
 }
 
@@ -67,14 +67,14 @@ void Raft::start_waiting_reads(Output& out) {
 // state, so it need not wait for the follower's pending writes.
 void Raft::start_read_round(Output& out) {
   SNOWFLK_ASSERT(role_ == Role::leader);
-  SNOWFLK_ASSERT(read_round_wanted_);
+  SNOWFLK_ASSERT(needs_next_read_round_);
   read_round_ += 1;
-  read_round_wanted_ = false;
+  needs_next_read_round_ = false;
   broadcast_read_round(out);
 }
 
 u64 Raft::call_roll(Output& out) {
-  read_round_wanted_ = true;
+  needs_next_read_round_ = true;
   start_read_round(out);
   const ReadRound round_request{.term = hard_state_.current_term, .round = read_round_};
   for (const Member& member : configuration().members()) {
@@ -113,7 +113,7 @@ void Raft::on(Instant now, NodeId from, const ReadRoundReply& m, Output& out) {
 void Raft::answer_confirmed_reads(Output& out) {
   if (role_ != Role::leader || pending_reads_.empty()) return;
   release_reads(confirmed_round(), out);
-  if (!read_round_wanted_ || confirmed_round() < read_round_) return;
+  if (!needs_next_read_round_ || confirmed_round() < read_round_) return;
   start_read_round(out);
   release_reads(confirmed_round(), out);  // A sole voter confirms the round by itself.
 }
@@ -152,7 +152,7 @@ void Raft::abandon_reads(Output& out) {
     out.reads.push_back(ReadOutcome{.read = pending.read, .index = LogIndex{}, .confirmed = false});
   }
   pending_reads_.clear();
-  read_round_wanted_ = false;
+  needs_next_read_round_ = false;
 }
 
 bool Raft::committed_in_current_term() const {

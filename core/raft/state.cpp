@@ -33,15 +33,15 @@ void Raft::resume(const State& state, Instant now) {
   }
   pending_reads_.clear();
   read_round_ = 0;
-  read_round_wanted_ = false;
+  needs_next_read_round_ = false;
   end_transfer();
-  leader_heard_at_ = now - options_.election_timeout_max;
+  last_leader_contact_at_ = now - options_.election_timeout_max;
   election_deadline_ = now + options_.election_timeout_max;
   quorum_deadline_ = now + options_.election_timeout_max;
   heartbeat_deadline_ = now + options_.heartbeat_interval;
-  seen_ = CheckedState{};
-  seen_ = capture_state();
-  seen_.leader = state.leader_of_term;
+  last_checked_state_ = CheckedState{};
+  last_checked_state_ = capture_state();
+  last_checked_state_.leader = state.leader_of_term;
 }
 
 }  // namespace snowflk::raft

@@ -34,7 +34,7 @@ constexpr bool has_fixed_size() {
   if constexpr (kIsBytes<T>) {
     return false;
   } else if constexpr (Described<T>) {
-    return with_fields<T>(
+    return apply_to_fields<T>(
         []<class... M>(const Field<T, M>&...) { return (has_fixed_size<M>() && ...); });
   } else {
     return true;
@@ -47,7 +47,7 @@ constexpr std::size_t min_encoded_size() {
   if constexpr (kIsBytes<T>) {
     return sizeof(u32);
   } else if constexpr (Described<T>) {
-    return with_fields<T>([]<class... M>(const Field<T, M>&...) {
+    return apply_to_fields<T>([]<class... M>(const Field<T, M>&...) {
       return (std::size_t{0} + ... + min_encoded_size<M>());
     });
   } else if constexpr (Scalar<T>) {

@@ -84,11 +84,11 @@ std::string describe(const AnyType& type, u32 version) {
 
 u32 parse_type_version(std::string_view description) {
   const std::string_view line = take_line(description);
-  const std::size_t at = line.rfind(kVersionSeparator);
+  const std::size_t separator_index = line.rfind(kVersionSeparator);
   u32 version = 1;
-  if (at != line.npos) {
-    std::from_chars(line.data() + at + kVersionSeparator.size(), line.data() + line.size(),
-                    version);
+  if (separator_index != line.npos) {
+    std::from_chars(line.data() + separator_index + kVersionSeparator.size(),
+                    line.data() + line.size(), version);
   }
   return version;
 }

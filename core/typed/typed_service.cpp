@@ -175,7 +175,8 @@ class TypedMachine final : public machine::Machine {
   [[nodiscard]] LogIndex upgraded_at() const override { return state_.upgraded_at(); }
   [[nodiscard]] machine::LoadResult switch_type(const machine::TypeSwitch& type_switch,
                                                 const machine::EntryMetadata& head) override {
-    const RunningCommandScope current{{.upgrade_target_version = type_switch.version}, running_};
+    const RunningCommandScope running_scope{{.upgrade_target_version = type_switch.version},
+                                            running_};
     return state_.switch_to(type_switch, Context::at(head.index.value, head.time.value));
   }
 
@@ -481,7 +482,7 @@ bool apply(VersionedState& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, RunningCommand* running) {
   // The leader rejects commands of a newer type version until the cluster has upgraded.
   if (call.min_type_version > machine.version()) return false;
-  const RunningCommandScope current{{.call = &call, .index = context.index}, running};
+  const RunningCommandScope running_scope{{.call = &call, .index = context.index}, running};
   ReplyEncoder answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
@@ -490,7 +491,7 @@ bool apply(VersionedState& machine, const Call& call, const Context& context,
 
 bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
           RunningCommand* running) {
-  const RunningCommandScope current{{.call = &call}, running};
+  const RunningCommandScope running_scope{{.call = &call}, running};
   ReplyEncoder answer{reply};
   if (const u32 min_type_version =
           std::max(call.min_type_version, machine.supported_versions().oldest());

@@ -71,13 +71,15 @@ template <Described T>
 }
 
 /// Terms never decrease along a log, and no entry has a newer term than the leader that sends it.
-bool is_valid_entry_row(const raft::EntryInfo& row, Term previous_term, Term leader_term) {
-  if (row.term < previous_term || row.term > leader_term || row.term.value == 0) return false;
-  if (row.size > kEntryBytesMax) return false;
-  if (row.kind == raft::EntryKind::none || !is_named(row.kind)) return false;
-  const bool has_payload =
-      row.kind == raft::EntryKind::command || row.kind == raft::EntryKind::configuration;
-  return has_payload || row.size == 0;
+bool is_valid_entry_row(const raft::EntryInfo& entry_info, Term previous_term, Term leader_term) {
+  if (entry_info.term < previous_term || entry_info.term > leader_term ||
+      entry_info.term.value == 0)
+    return false;
+  if (entry_info.size > kEntryBytesMax) return false;
+  if (entry_info.kind == raft::EntryKind::none || !is_named(entry_info.kind)) return false;
+  const bool has_payload = entry_info.kind == raft::EntryKind::command ||
+                           entry_info.kind == raft::EntryKind::configuration;
+  return has_payload || entry_info.size == 0;
 }
 
 }  // namespace
@@ -96,17 +98,17 @@ bool decode_append_entries(Bytes body, AppendEntriesView& result) {
   u64 payload_bytes = 0;
   Term previous_term = message.prev_log_term;
   for (u32 i = 0; i < message.entry_count; ++i) {
-    const raft::EntryInfo row = result.info(i);
-    if (!is_valid_entry_row(row, previous_term, message.term)) return false;
-    if (row.kind == raft::EntryKind::configuration) {
-      if (payload_bytes + row.size > result.payloads_.size()) return false;
-      const Bytes payload = result.payloads_.subspan(payload_bytes, row.size);
+    const raft::EntryInfo entry_info = result.info(i);
+    if (!is_valid_entry_row(entry_info, previous_term, message.term)) return false;
+    if (entry_info.kind == raft::EntryKind::configuration) {
+      if (payload_bytes + entry_info.size > result.payloads_.size()) return false;
+      const Bytes payload = result.payloads_.subspan(payload_bytes, entry_info.size);
       if (!raft::Configuration::decode(payload)) return false;
       result.version_ = std::max(result.version_, raft::kWholeRaftSince);
     }
-    payload_bytes += row.size;
-    result.version_ = std::max(result.version_, raft::version_of(row.kind));
-    previous_term = row.term;
+    payload_bytes += entry_info.size;
+    result.version_ = std::max(result.version_, raft::version_of(entry_info.kind));
+    previous_term = entry_info.term;
   }
   return payload_bytes == result.payloads_.size();
 }

@@ -19,9 +19,9 @@
 //
 // Each body is a struct with SNOWFLK_FIELDS, a type number `kFrameKind`, and a validation method
 // `is_possible()`. The codec and the message names in scenarios are derived from it. To add a
-// message, define its struct, set `kSince` to the protocol version that introduces it, and append
-// it to raft::Message or wire::Message. tools/reference documents the messages from these structs
-// and their comments.
+// message, define its struct, set `kMinProtocolVersion` to the protocol version that introduces it,
+// and append it to raft::Message or wire::Message. tools/reference documents the messages from
+// these structs and their comments.
 //
 // All peer input passes through decode(), whose result is well-formed: terms and indexes are at
 // most `kCountMax`, and every entry lies within the frame. Checks that need state, such as stale
@@ -64,7 +64,7 @@ inline constexpr FrameKind kFrameKindOf{T::kFrameKind};
 /// `kBaseProtocolVersion`.
 template <class T>
 inline constexpr u16 kMinVersionOf = [] {
-  if constexpr (requires { T::kSince; }) return u16{T::kSince};
+  if constexpr (requires { T::kMinProtocolVersion; }) return u16{T::kMinProtocolVersion};
   return u16{0};
 }();
 
@@ -138,7 +138,7 @@ struct ForwardReply {
 struct Introduction {
   static constexpr std::string_view kName = "introduction";
   static constexpr u8 kFrameKind = 22;
-  static constexpr u16 kSince = 4;
+  static constexpr u16 kMinProtocolVersion = 4;
   Term term;           // the sender's current term
   LogIndex as_of;      // index of the last directory replacement
   bool begun = false;  // the sender knows that bootstrap is complete
@@ -155,7 +155,7 @@ struct Introduction {
 struct Directories {
   static constexpr std::string_view kName = "directories";
   static constexpr u8 kFrameKind = 30;
-  static constexpr u16 kSince = 5;
+  static constexpr u16 kMinProtocolVersion = 5;
   Term term{};
   LogIndex as_of{};     // index of the last membership change or directory replacement
   Term as_of_term{};    // term of that entry; 0 if the membership has never changed
@@ -176,7 +176,7 @@ struct Directories {
 struct Report {
   static constexpr std::string_view kName = "report";
   static constexpr u8 kFrameKind = 36;
-  static constexpr u16 kSince = 5;
+  static constexpr u16 kMinProtocolVersion = 5;
   static constexpr std::size_t kTextBytesMax = 8192;
   bool asks = false;  // requests the receiver's report
   Bytes text{};       // at most 8192 bytes
@@ -189,7 +189,7 @@ struct Report {
 struct ReplicatedTypeInfo {
   static constexpr std::string_view kName = "replicates";
   static constexpr u8 kFrameKind = 23;
-  static constexpr u16 kSince = 4;
+  static constexpr u16 kMinProtocolVersion = 4;
   Bytes type;  // the type's name and commands, one per line, in the directory's active version
   SNOWFLK_FIELDS(ReplicatedTypeInfo, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
@@ -200,7 +200,7 @@ struct ReplicatedTypeInfo {
 struct TypeVersion {
   static constexpr std::string_view kName = "type_version";
   static constexpr u8 kFrameKind = 37;
-  static constexpr u16 kSince = 5;
+  static constexpr u16 kMinProtocolVersion = 5;
   u32 newest = 0;
   u64 mark = 0;       // a hash of that version's commands and fields
   bool asks = false;  // requests the receiver's version
@@ -213,7 +213,7 @@ struct TypeVersion {
 struct ClockReading {
   static constexpr std::string_view kName = "clock_reading";
   static constexpr u8 kFrameKind = 38;
-  static constexpr u16 kSince = 5;
+  static constexpr u16 kMinProtocolVersion = 5;
   WallTime wall{};
   bool asks = false;  // requests the receiver's time
   SNOWFLK_FIELDS(ClockReading, wall, asks);
@@ -225,7 +225,7 @@ struct ClockReading {
 struct ClockProbe {
   static constexpr std::string_view kName = "clock_probe";
   static constexpr u8 kFrameKind = 39;
-  static constexpr u16 kSince = 6;
+  static constexpr u16 kMinProtocolVersion = 6;
   Term term{};
   Instant asked{};  // request time on the leader's monotonic clock
   WallTime wall{};
@@ -239,7 +239,7 @@ struct ClockProbe {
 struct InstallSnapshot {
   static constexpr std::string_view kName = "install_snapshot";
   static constexpr u8 kFrameKind = 13;
-  static constexpr u16 kSince = 4;
+  static constexpr u16 kMinProtocolVersion = 4;
   Term term;                     // the leader's term
   LogIndex last_included_index;  // "the snapshot replaces all entries up through this index"
   Term last_included_term;
@@ -257,7 +257,7 @@ struct InstallSnapshot {
 struct InstallState {
   static constexpr std::string_view kName = "install_state";
   static constexpr u8 kFrameKind = 29;
-  static constexpr u16 kSince = 5;
+  static constexpr u16 kMinProtocolVersion = 5;
   InstallSnapshot part;
   u64 offset = 0;  // offset of this fragment in the state
   u64 hash = 0;    // hash of the whole state
@@ -269,7 +269,7 @@ struct InstallState {
 struct InstallSnapshotReply {
   static constexpr std::string_view kName = "install_snapshot_reply";
   static constexpr u8 kFrameKind = 14;
-  static constexpr u16 kSince = 4;
+  static constexpr u16 kMinProtocolVersion = 4;
   Term term;
   LogIndex last_included_index;
   u64 next_part = 0;       // the chunk that the follower expects next

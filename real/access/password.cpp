@@ -69,7 +69,7 @@ std::optional<PasswordDigest> PasswordHash::derive_digest(std::string_view passw
   return result == 1 ? std::optional{digest} : std::nullopt;
 }
 
-bool PasswordHash::accepts(std::string_view password) const {
+bool PasswordHash::matches_password(std::string_view password) const {
   const auto digest = derive_digest(password);
   return digest && constant_time_equal(*digest, digest_);
 }

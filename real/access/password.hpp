@@ -30,9 +30,9 @@ class PasswordHash {
   [[nodiscard]] std::string text() const;
 
   /// Verifies `password`. Takes about 100 ms and 32 MiB.
-  [[nodiscard]] bool accepts(std::string_view password) const;
-  /// A fast HMAC for caching successful logins. All passwords that accepts() allows have the same
-  /// digest. It is never written to disk.
+  [[nodiscard]] bool matches_password(std::string_view password) const;
+  /// A fast HMAC for caching successful logins. All passwords that matches_password() allows have
+  /// the same digest. It is never written to disk.
   [[nodiscard]] PasswordDigest login_cache_digest(std::string_view password) const;
 
   friend auto operator<=>(const PasswordHash&, const PasswordHash&) = default;

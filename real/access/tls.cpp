@@ -63,12 +63,12 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
     return permanent_failure(files.key + " is not the key of the first certificate in " +
                              files.cert);
   }
-  bool configured = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
-                    SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  bool status = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
+                SSL_CTX_use_PrivateKey(context, key->get()) == 1;
   for (const auto& intermediate : std::span{*chain}.subspan(1)) {
-    configured = configured && SSL_CTX_add1_chain_cert(context, intermediate.get()) == 1;
+    status = status && SSL_CTX_add1_chain_cert(context, intermediate.get()) == 1;
   }
-  if (!configured) return permanent_failure(files.cert + ": " + openssl::take_error());
+  if (!status) return permanent_failure(files.cert + ": " + openssl::take_error());
   return {};
 }
 
@@ -111,11 +111,11 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
   SSL_CTX_set_max_cert_list(context, kChainBytesMax);
-  if (auto configured = load_trusted_cas(context, files.ca); !configured) {
-    return std::unexpected{configured.error()};
+  if (auto status = load_trusted_cas(context, files.ca); !status) {
+    return std::unexpected{status.error()};
   }
-  if (auto configured = use_certificate(context, files); !configured) {
-    return std::unexpected{configured.error()};
+  if (auto status = use_certificate(context, files); !status) {
+    return std::unexpected{status.error()};
   }
   return loaded;
 }

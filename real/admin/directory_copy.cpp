@@ -34,7 +34,7 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
 }
 
 /// Moves from `directory` on success. The error names a file that is corrupt or missing.
-std::expected<CopySource, std::string> read_source(DataDirectory& directory) {
+std::expected<CopySource, std::string> read_copy_source(DataDirectory& directory) {
   // Read LOG_END first, so that a running node cannot record a batch that the copy will lack.
   const u64 id = directory.id();
   const auto log_end_bytes = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
@@ -81,8 +81,9 @@ u64 log_fingerprint(bitcask::Recovery& recovery, DataDirectory& directory) {
 /// 0.
 std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
   const bitcask::LogAnalysis& log_analysis = recovery.analysis();
-  for (auto kept = log_analysis.kept.rbegin(); kept != log_analysis.kept.rend(); ++kept) {
-    const bitcask::ClassifiedRegion& classified = log_analysis.regions[*kept];
+  for (auto retained = log_analysis.retained.rbegin(); retained != log_analysis.retained.rend();
+       ++retained) {
+    const bitcask::ClassifiedRegion& classified = log_analysis.regions[*retained];
     const bitcask::SegmentScan& scan = recovery.scans()[classified.segment];
     const bitcask::SegmentRegion& region = scan.regions[classified.region];
     if ((region.header.flags & bitcask::kSyncMarkerFlag) != 0) continue;
@@ -226,12 +227,12 @@ class Copier {
   /// `directory` is the copy's directory id, or 0 if it has none yet.
   void write_log_end(const bitcask::LogEndSlots& records, u64 directory) {
     std::vector<std::byte> bytes(bitcask::kLogEndBytes);
-    MutableBytes rest = bytes;
+    MutableBytes remaining_bytes = bytes;
     for (std::optional<bitcask::LogEndRecord> record : records.slots) {
       if (!record) continue;
       record->directory = directory;
-      bitcask::encode_log_end(*record, rest.first(bitcask::kLogEndSlotBytes));
-      rest = rest.subspan(bitcask::kLogEndSlotBytes);
+      bitcask::encode_log_end(*record, remaining_bytes.first(bitcask::kLogEndSlotBytes));
+      remaining_bytes = remaining_bytes.subspan(bitcask::kLogEndSlotBytes);
     }
     write_file(bitcask::kLogEndFile, bytes);
     perform(bitcask::SyncDirectory{});
@@ -366,7 +367,7 @@ AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType*
   for (int attempt = 1;; ++attempt) {
     auto directory = DataDirectory::open(path, type);
     if (!directory) return std::unexpected{directory.error()};
-    auto source = read_source(*directory);
+    auto source = read_copy_source(*directory);
     if (source) return *std::move(source);
     if (attempt < kSourceOpenAttempts) continue;
     if (directory->failure()) return std::unexpected{*directory->failure()};

@@ -135,7 +135,7 @@ class SnapshotChecker {
 
   DataDirectory& directory_;
   RecordFilter filter_;
-  bitcask::Keydir keys_{0, kShippedBounds.table_keys_max, entropy()};
+  bitcask::Keydir keys_{0, kProductionBounds.table_keys_max, entropy()};
   std::map<u64, std::vector<LiveRecord>> live_records_;  // keyed by file number
   SnapshotReport report_;
 };

@@ -16,15 +16,15 @@ constexpr Duration kReportTimeout = milliseconds(500);
 constexpr std::size_t kKnownAddressesMax = 64;
 
 bool can_send_status_report(const StatusReport& node) {
-  return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
+  return node.number("connected") != 0 && node.number("minor") >= wire::Report::kMinProtocolVersion;
 }
 
 /// Discards reports older than `age`. Returns true if every node that can report has a fresh one.
 bool drop_stale_reports(std::vector<StatusReport>& nodes, Duration age) {
   bool all_reports_fresh = true;
   for (StatusReport& node : nodes) {
-    const bool is_old = node.number("age_us") > static_cast<u64>(age.value / 1000);
-    if (is_old) node = StatusReport{node.lines().substr(0, node.lines().find("\nage_us:"))};
+    const bool is_stale = node.number("age_us") > static_cast<u64>(age.value / 1000);
+    if (is_stale) node = StatusReport{node.lines().substr(0, node.lines().find("\nage_us:"))};
     if (can_send_status_report(node) && node.text("state").empty()) all_reports_fresh = false;
   }
   return all_reports_fresh;
@@ -91,16 +91,16 @@ std::vector<NodeId> ClusterView::joining_nodes() const {
 std::optional<Member> ClusterView::addresses_of(NodeId id) const {
   const auto known_addresses = parse_addresses(id, of(id).text("address"));
   const auto self_reported = parse_addresses(id, of(id).text("own_address"));
-  if (known_addresses && known_addresses->address.can_be_dialled()) {
+  if (known_addresses && known_addresses->address.is_dialable()) {
     return self_reported && self_reported->address == known_addresses->address ? *self_reported
                                                                                : *known_addresses;
   }
-  if (self_reported && self_reported->address.can_be_dialled()) return *self_reported;
+  if (self_reported && self_reported->address.is_dialable()) return *self_reported;
   return std::nullopt;
 }
 
-Result<wire::RespValue> AdminClient::call(std::span<const std::string> words) {
-  if (in_process_call_) return in_process_call_(words);
+Result<wire::RespValue> AdminClient::call(std::span<const std::string> command_args) {
+  if (in_process_call_) return in_process_call_(command_args);
   const auto disconnect_and_fail = [&](const Failure& failure) {
     client_.reset();
     return failure_with_node_address(failure.text, failure.permanent);
@@ -110,10 +110,10 @@ Result<wire::RespValue> AdminClient::call(std::span<const std::string> words) {
     if (!connected) return disconnect_and_fail(connected.error());
     client_ = std::move(*connected);
   }
-  const std::vector<std::string_view> views{words.begin(), words.end()};
+  const std::vector<std::string_view> views{command_args.begin(), command_args.end()};
   // RAFT.STATUS is answered locally. Other commands wait for a quorum.
   auto reply =
-      client_->call(views, words[0] == "RAFT.STATUS" ? kAdminConnectTimeout : kCallTimeout);
+      client_->call(views, command_args[0] == "RAFT.STATUS" ? kAdminConnectTimeout : kCallTimeout);
   if (!reply) return disconnect_and_fail(reply.error());
   if (reply->is_error() && is_access_denied(reply->text)) {
     return disconnect_and_fail({.text = reply->text.substr(0, 200), .permanent = true});
@@ -126,8 +126,8 @@ void AdminClient::try_next_node() {
   current_ = (current_ + 1) % addresses_.size();
 }
 
-Result<ClusterView> AdminClient::request_status(std::span<const std::string> words) {
-  const auto reply = call(words);
+Result<ClusterView> AdminClient::request_status(std::span<const std::string> command_args) {
+  const auto reply = call(command_args);
   if (!reply) return std::unexpected{reply.error()};
   if (reply->is_error() && !reply->text.starts_with("ERR unknown command")) {
     return failure_with_node_address(reply->text.substr(0, 200));
@@ -174,7 +174,7 @@ Result<NodeId> AdminClient::assign_node_id() {
 void AdminClient::learn_addresses(const ClusterView& view) {
   for (const NodeId id : view.members()) {
     const auto member = view.addresses_of(id);
-    if (!member || !member->clients.can_be_dialled() || addresses_.size() >= kKnownAddressesMax) {
+    if (!member || !member->clients.is_dialable() || addresses_.size() >= kKnownAddressesMax) {
       continue;
     }
     if (std::ranges::find(addresses_, member->clients) != addresses_.end()) continue;

@@ -42,7 +42,8 @@ class AdminClient {
   explicit AdminClient(Address first, ClientAccess access = {})
       : addresses_{std::move(first)}, access_(std::move(access)) {}
   /// Sends a command to a node in this process. There is no failover in this mode.
-  using InProcessCall = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
+  using InProcessCall =
+      std::function<Result<wire::RespValue>(std::span<const std::string> command_args)>;
   explicit AdminClient(InProcessCall in_process_call)
       : addresses_(1), in_process_call_(std::move(in_process_call)) {}
 
@@ -52,14 +53,14 @@ class AdminClient {
   /// while.
   Result<NodeId> assign_node_id();
   /// Sends a command. After a failure its outcome is unknown. Access denied is a permanent failure.
-  Result<wire::RespValue> call(std::span<const std::string> words);
-  Result<wire::RespValue> call(std::initializer_list<std::string> words) {
-    return call(std::span{words.begin(), words.size()});
+  Result<wire::RespValue> call(std::span<const std::string> command_args);
+  Result<wire::RespValue> call(std::initializer_list<std::string> command_args) {
+    return call(std::span{command_args.begin(), command_args.size()});
   }
   void try_next_node();
 
  private:
-  Result<ClusterView> request_status(std::span<const std::string> words);
+  Result<ClusterView> request_status(std::span<const std::string> command_args);
   /// Returns a failure prefixed with the current node's address.
   [[nodiscard]] std::unexpected<Failure> failure_with_node_address(const std::string& why,
                                                                    bool permanent = false) const {

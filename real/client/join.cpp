@@ -33,7 +33,7 @@ void apply_certificate_identity(Config& config, PeerName name) {
 
 Result<void> check_own_address(const Config& config) {
   const Address own = own_addresses(config).address;
-  if (own.can_be_dialled()) return {};
+  if (own.is_dialable()) return {};
   if (!own.is_set()) {
     return permanent_failure("listen_peers is missing: set it to the address where peers connect");
   }
@@ -199,17 +199,17 @@ Result<ClientAccess> prepare_to_join(Config& config) {
 }
 
 Result<void> discover_cluster(Config& config, std::string& warning) {
-  const bool joins = config.join.is_set();
+  const bool should_join = config.join.is_set();
   if (config.data_dir.empty()) {
-    if (!joins) return {};
+    if (!should_join) return {};
     return permanent_failure("data_dir is missing: set it to the node's data directory");
   }
   const auto ids = read_directory_ids(config.data_dir);
-  if (ids && (joins || !ids->founders.empty())) {
+  if (ids && (should_join || !ids->founders.empty())) {
     apply_stored_identity(config, ids->identity);
     config.founders = ids->founders;
   }
-  if (!joins || (ids && ids->begun && !ids->members.empty())) return {};
+  if (!should_join || (ids && ids->begun && !ids->members.empty())) return {};
   if (config.founders.empty()) {
     if (const auto found = read_current_manifest(config.data_dir)) {
       apply_stored_identity(config, found->identity);

@@ -68,11 +68,11 @@ Result<void> RespClient::log_in(const ClientAccess& access, Duration timeout) {
   return fail("the server is not accepting logins now");
 }
 
-Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words,
+Result<wire::RespValue> RespClient::call(std::span<const std::string_view> command_args,
                                          Duration timeout) {
   const Instant deadline = monotonic_now() + timeout;
   std::vector<std::byte> request;
-  wire::append_request(request, words);
+  wire::append_request(request, command_args);
   if (tls_ && !tls_->encrypt(std::exchange(request, {}), request)) return fail(tls_->failure());
   if (auto sent = send_all(fd_.get(), request, deadline); !sent) {
     return std::unexpected{sent.error()};

@@ -29,9 +29,10 @@ class RespClient {
 
   /// Sends a request and waits for its reply. After a failure, the outcome of the request is
   /// unknown and the connection can no longer be used.
-  Result<wire::RespValue> call(std::span<const std::string_view> words, Duration timeout);
-  Result<wire::RespValue> call(std::initializer_list<std::string_view> words, Duration timeout) {
-    return call(std::span{words.begin(), words.size()}, timeout);
+  Result<wire::RespValue> call(std::span<const std::string_view> command_args, Duration timeout);
+  Result<wire::RespValue> call(std::initializer_list<std::string_view> command_args,
+                               Duration timeout) {
+    return call(std::span{command_args.begin(), command_args.size()}, timeout);
   }
 
  private:

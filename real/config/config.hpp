@@ -30,7 +30,7 @@ struct Address {
     return host == "localhost" || host == "::1" || host.starts_with("127.");
   }
   /// Whether another node can connect to this address.
-  [[nodiscard]] bool can_be_dialled() const { return is_set() && !is_wildcard() && port != 0; }
+  [[nodiscard]] bool is_dialable() const { return is_set() && !is_wildcard() && port != 0; }
   friend bool operator==(const Address&, const Address&) = default;
 };
 
@@ -140,13 +140,14 @@ struct ByteSizeValueRef {
 struct CountValueRef {
   u64* count;
 };
-using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, std::string*,
-                          Duration*, ByteSizeValueRef, CountValueRef, bool*, TlsMode*>;
+using SettingValueRef =
+    std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, std::string*, Duration*,
+                 ByteSizeValueRef, CountValueRef, bool*, TlsMode*>;
 
 struct Key {
   std::string_view name;
   std::string_view help_text;  // description shown by --help
-  Slot (*slot)(Config&);
+  SettingValueRef (*slot)(Config&);
 };
 
 /// All keys, in documentation order.

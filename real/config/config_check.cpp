@@ -38,8 +38,8 @@ RuleError expect(bool condition, const std::string& expectation) {
   if (condition) return std::nullopt;
   return "expected " + expectation;
 }
-RuleError expect_positive(Duration span) {
-  return expect(span > Duration{0}, "a time longer than 0s");
+RuleError expect_positive(Duration duration) {
+  return expect(duration > Duration{0}, "a time longer than 0s");
 }
 
 /// Expands `localhost` to both loopback addresses. Other hosts are not resolved.
@@ -117,7 +117,7 @@ std::vector<Rule> evaluate_rules(const Config& config) {
   const Limits& limits = config.limits;
   const std::string longer_than_heartbeat_text =
       "a time longer than heartbeat_interval (" + print(options.heartbeat_interval) + ")";
-  const u64 segment = options.segment_bytes;
+  const u64 segment_size = options.segment_bytes;
   return {
       {"cluster_id", expect(options.cluster.value != 0, "a positive integer")},
       {"peers", validate_peers(config)},
@@ -145,8 +145,8 @@ std::vector<Rule> evaluate_rules(const Config& config) {
       {"request_timeout", expect_positive(options.request_timeout)},
       {"lease_drift_ppm", expect(config.drift_ppm <= node::kDriftPpmMax,
                                  "a number up to " + std::to_string(node::kDriftPpmMax))},
-      {"segment_size", expect(segment >= kSegmentBytesMin && segment % kBlockBytes == 0 &&
-                                  segment <= bitcask::kSegmentBytesMax,
+      {"segment_size", expect(segment_size >= kSegmentBytesMin && segment_size % kBlockBytes == 0 &&
+                                  segment_size <= bitcask::kSegmentBytesMax,
                               "a multiple of 4KiB from 64KiB to 1GiB")},
       {"batch_size", validate_batch_size(config)},
       {"connections_max", expect(limits.connections_max > 0, "a positive integer")},

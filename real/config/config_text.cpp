@@ -50,7 +50,7 @@ Result<Integer> parse_count(std::string_view text) {
 }
 
 Result<Duration> parse_time(std::string_view text) {
-  if (const auto span = parse_duration(text, kDurationSettingMax)) return *span;
+  if (const auto duration = parse_duration(text, kDurationSettingMax)) return *duration;
   return value_error("a time up to 24h such as 150ms or 2s", text);
 }
 
@@ -173,7 +173,7 @@ Result<void> set(Config& config, const Key& key, std::string_view text) {
           [&](std::vector<Member>* members) { return assign(*members, parse_members(text)); },
           [&](Address* address) { return assign(*address, parse_address(text)); },
           [&](std::string* string) { return assign(*string, Result<std::string>{text}); },
-          [&](Duration* span) { return assign(*span, parse_time(text)); },
+          [&](Duration* duration) { return assign(*duration, parse_time(text)); },
           [&](ByteSizeValueRef slot) { return assign(*slot.bytes, parse_size(text)); },
           [&](CountValueRef slot) { return assign(*slot.count, parse_count<u64>(text)); },
           [&](TlsMode* mode) { return assign(*mode, parse_tls_mode(text)); },
@@ -188,7 +188,7 @@ std::string show(const Config& config, const Key& key) {
                                [](std::vector<Member>* members) { return peers_text(*members); },
                                [](Address* address) { return text_of(*address); },
                                [](std::string* string) { return *string; },
-                               [](Duration* span) { return print(*span); },
+                               [](Duration* duration) { return print(*duration); },
                                [](ByteSizeValueRef slot) { return size_text(*slot.bytes); },
                                [](CountValueRef slot) { return std::to_string(*slot.count); },
                                [](TlsMode* mode) { return std::string{name_of(*mode)}; },

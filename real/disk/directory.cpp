@@ -25,13 +25,13 @@ constexpr mode_t kDirectoryMode = 0700;
 /// Creates a directory and any missing parents, appending each new path to `created`.
 Result<void> make_directory(const std::filesystem::path& path, std::vector<std::string>& created) {
   const auto parent = path.parent_path();
-  const auto make = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
-  bool is_created = make();
+  const auto try_mkdir = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
+  bool is_created = try_mkdir();
   if (!is_created && errno == ENOENT && parent != path) {
     if (auto parent_directory = make_directory(parent, created); !parent_directory) {
       return parent_directory;
     }
-    is_created = make();
+    is_created = try_mkdir();
   }
   if (!is_created && errno == EEXIST) return {};
   if (!is_created) return fail_errno("make the directory " + path.native());
@@ -93,9 +93,9 @@ Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes 
 Result<std::vector<std::string>> list_directory(const std::string& path) {
   std::vector<std::string> names;
   std::error_code error;
-  std::filesystem::directory_iterator at{path, error};
-  for (; !error && at != std::filesystem::directory_iterator{}; at.increment(error)) {
-    names.push_back(at->path().filename().native());
+  std::filesystem::directory_iterator entry{path, error};
+  for (; !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
+    names.push_back(entry->path().filename().native());
   }
   if (error) return fail_errno("list " + path, error.value());
   return names;

@@ -46,19 +46,21 @@ bool write_zeros(int fd, u64 from, u64 end) {
   return true;
 }
 
-bool is_filesystem_type(const struct statfs& disk, u32 magic) {
-  return static_cast<u32>(disk.f_type) == magic;
+bool is_filesystem_type(const struct statfs& filesystem, u32 magic) {
+  return static_cast<u32>(filesystem.f_type) == magic;
 }
 
 /// Whether a second write to a block is known to need no new space.
-bool overwrites_in_place(const struct statfs& disk) {
-  return is_filesystem_type(disk, EXT4_SUPER_MAGIC) || is_filesystem_type(disk, XFS_SUPER_MAGIC);
+bool overwrites_in_place(const struct statfs& filesystem) {
+  return is_filesystem_type(filesystem, EXT4_SUPER_MAGIC) ||
+         is_filesystem_type(filesystem, XFS_SUPER_MAGIC);
 }
 
 /// Whether the core overwrites files of this kind in normal operation, as it does to store a vote.
 bool is_overwritten_in_place(bitcask::FileKind kind) {
   using enum bitcask::FileKind;
-  return !bitcask::is_numbered(kind) && kind != manifest && kind != manifest_new && kind != reserve;
+  return !bitcask::uses_shared_file_numbers(kind) && kind != manifest && kind != manifest_new &&
+         kind != reserve;
 }
 
 /// Like chattr +C, for an empty file. If it fails, the file still works while the disk has space.
@@ -72,16 +74,16 @@ void disable_copy_on_write(int fd) {
 /// On ext4, a failing fallocate briefly takes all free space, even from other programs, so check
 /// first. XFS and btrfs fail atomically, and their free counts omit the space of recently removed
 /// files, so compare with their total size instead.
-bool cannot_fit(const struct statfs& disk, u64 size) {
-  const bool frees_space_lazily =
-      is_filesystem_type(disk, XFS_SUPER_MAGIC) || is_filesystem_type(disk, BTRFS_SUPER_MAGIC);
-  const u64 blocks = frees_space_lazily ? disk.f_blocks : disk.f_bfree;
-  return disk.f_blocks != 0 && size > blocks * static_cast<u64>(disk.f_frsize);
+bool cannot_fit(const struct statfs& filesystem, u64 size) {
+  const bool frees_space_lazily = is_filesystem_type(filesystem, XFS_SUPER_MAGIC) ||
+                                  is_filesystem_type(filesystem, BTRFS_SUPER_MAGIC);
+  const u64 blocks = frees_space_lazily ? filesystem.f_blocks : filesystem.f_bfree;
+  return filesystem.f_blocks != 0 && size > blocks * static_cast<u64>(filesystem.f_frsize);
 }
 
-bool preallocate(int fd, u64 size, const struct statfs& disk) {
+bool preallocate(int fd, u64 size, const struct statfs& filesystem) {
   if (size == 0) return true;
-  if (cannot_fit(disk, size)) {
+  if (cannot_fit(filesystem, size)) {
     errno = ENOSPC;
     return false;
   }
@@ -235,15 +237,16 @@ bool FileTable::create(const bitcask::Create& create) {
   OpenFile* const file = get_or_open(create.file, O_CREAT | O_TRUNC);
   if (file == nullptr) return false;
   const int fd = file->fd->get();
-  struct statfs disk{};
-  if (::fstatfs(fd, &disk) != 0) disk = {};
-  if (create.file.kind == bitcask::FileKind::segment && overwrites_in_place(disk)) {
+  struct statfs filesystem{};
+  if (::fstatfs(fd, &filesystem) != 0) filesystem = {};
+  if (create.file.kind == bitcask::FileKind::segment && overwrites_in_place(filesystem)) {
     file->unwritten_end = create.size;
   }
-  if (is_filesystem_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten_in_place(create.file.kind)) {
+  if (is_filesystem_type(filesystem, BTRFS_SUPER_MAGIC) &&
+      is_overwritten_in_place(create.file.kind)) {
     disable_copy_on_write(fd);
   }
-  if (preallocate(fd, create.size, disk)) return true;
+  if (preallocate(fd, create.size, filesystem)) return true;
   const int error = errno;
   // A partially allocated file would only waste space.
   if (!is_refilling_reserve || ::ftruncate(fd, 0) != 0) unlink({.file = create.file});

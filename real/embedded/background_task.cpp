@@ -14,7 +14,7 @@ namespace {
 /// The threads of all background tasks in the process. Erasing an entry joins its thread.
 struct TaskThreads {
   std::mutex mutex;
-  std::map<const BackgroundTask*, std::jthread> all;
+  std::map<const BackgroundTask*, std::jthread> threads_by_task;
   std::atomic<u64> forks = 0;
 };
 
@@ -25,19 +25,19 @@ TaskThreads& task_threads() {
 
 /// Installs a fork handler that joins all task threads. Returns false if that failed.
 bool install_fork_handler() {
-  const auto before = [] {
+  const auto before_fork = [] {
     task_threads().mutex.lock();
-    task_threads().all.clear();
+    task_threads().threads_by_task.clear();
     task_threads().forks += 1;
   };
   const auto after_fork = [] { task_threads().mutex.unlock(); };
-  static const bool kInstalled = ::pthread_atfork(before, after_fork, after_fork) == 0;
+  static const bool kInstalled = ::pthread_atfork(before_fork, after_fork, after_fork) == 0;
   return kInstalled;
 }
 
 bool start_thread(const BackgroundTask* task, std::packaged_task<void()>& work) {
   const std::lock_guard lock{task_threads().mutex};
-  std::jthread& thread = task_threads().all[task];
+  std::jthread& thread = task_threads().threads_by_task[task];
   sigset_t all_signals{};
   sigset_t old_mask{};
   ::sigfillset(&all_signals);
@@ -69,7 +69,7 @@ BackgroundTask::BackgroundTask(std::function<void()> work)
 BackgroundTask::~BackgroundTask() {
   done_.wait();  // Wait before taking the lock, which other stores may need.
   const std::lock_guard lock{task_threads().mutex};
-  task_threads().all.erase(this);
+  task_threads().threads_by_task.erase(this);
 }
 
 bool BackgroundTask::is_done() const {

@@ -207,11 +207,11 @@ struct Bitcask::State {
 
 void Bitcask::Batch::change(std::string_view key, std::optional<std::string> value) {
   bytes_ = bytes();
-  const auto [at, is_new] = changes_.try_emplace(std::string{key});
+  const auto [change_it, is_new] = changes_.try_emplace(std::string{key});
   if (is_new) bytes_ += key.size() + kChangeBytes;
-  if (at->second) bytes_ -= at->second->size();
+  if (change_it->second) bytes_ -= change_it->second->size();
   if (value) bytes_ += value->size();
-  at->second = std::move(value);
+  change_it->second = std::move(value);
 }
 
 Bitcask::Bitcask(const std::string& directory) : Bitcask(directory, Options{}) {}

@@ -202,7 +202,7 @@ void InlineDriver::finish_background_task() {
   const std::size_t done = background_ops_->done;
   const std::optional<Failure> failure = background_ops_->failure;
   background_ops_.reset();
-  for (std::size_t at = 0; at < done; ++at) {
+  for (std::size_t op_index = 0; op_index < done; ++op_index) {
     // A read may have reopened the file while the task was running.
     release_unlinked_file(lane_queue(bitcask::Lane::background).front().action);
     report_result(bitcask::Lane::background, std::nullopt);
@@ -311,7 +311,7 @@ void InlineDriver::write_sync_marker() {
 }
 
 void InlineDriver::record_log_end(LogEndWriteMode mode) {
-  const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
+  const bitcask::LogEndRecord& last = node_.store().log_end().latest();
   // After a failed sync, the node wrongly considers the batch durable (see `end_batch_sync`).
   if (!halt_reason_.empty() || last.batch.sequence == 0 || is_read_only()) return;
   if (std::exchange(recorded_batch_, last.batch) == last.batch && mode == LogEndWriteMode::cached) {

@@ -20,9 +20,9 @@ void WriteBuffer::add(const Change& change) {
   // Reserve first, so that push_back() cannot throw after the record is encoded.
   spans_.reserve(kErasesMax);
   const Bytes value = change.value.value_or(Bytes{});
-  const std::size_t at = command_.size();
+  const std::size_t record_offset = command_.size();
   bitcask::encode_record(change.key, value, command_);
-  spans_.push_back({.key_offset = at + bitcask::kRecordHeaderBytes,
+  spans_.push_back({.key_offset = record_offset + bitcask::kRecordHeaderBytes,
                     .key_bytes = static_cast<u32>(change.key.size()),
                     .value_bytes = static_cast<u32>(value.size())});
   holds_erases_ = !change.value;

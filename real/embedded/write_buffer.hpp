@@ -45,7 +45,7 @@ class WriteBuffer {
   std::vector<std::byte> command_;
   std::vector<RecordSpan> spans_;
   // Maps keys to indexes in `spans_`. Built lazily, so write-only callers do not pay for it.
-  bitcask::Keydir index_{0, kShippedBounds.table_keys_max, entropy()};
+  bitcask::Keydir index_{0, kProductionBounds.table_keys_max, entropy()};
   std::size_t indexed_count_ = 0;
 };
 

@@ -150,8 +150,8 @@ Result<void> wait_for(int fd, short events, Instant end) {
   for (;;) {
     const Duration remaining = end - monotonic_now();
     if (remaining <= Duration{0}) return fail("no answer in time");
-    pollfd state{.fd = fd, .events = events, .revents = 0};
-    const int ready = ::poll(&state, 1, static_cast<int>(remaining.value / 1'000'000) + 1);
+    pollfd poll_entry{.fd = fd, .events = events, .revents = 0};
+    const int ready = ::poll(&poll_entry, 1, static_cast<int>(remaining.value / 1'000'000) + 1);
     if (ready > 0) return {};
     if (ready < 0 && errno != EINTR) return fail_errno("wait for the socket");
   }

@@ -139,11 +139,11 @@ struct AnyNode::State {
 AnyNode::AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks)
     : state_(std::make_unique<State>(type, config, std::move(callbacks))) {
   {
-    const real::BlockedSignals blocked;
+    const real::BlockedSignals blocked_signals;
     state_->thread.start();
   }
   state_->thread.await_start();
-  const real::BlockedSignals blocked;
+  const real::BlockedSignals blocked_signals;
   state_->callbacks.start();
 }
 

@@ -58,14 +58,15 @@ void LocalCallTracker::take(std::span<const node::Reply> replies) {
   }
 }
 
-void LocalCallTracker::process_pending(const node::Node& node, NodeInputSink& target, Instant now) {
+void LocalCallTracker::process_pending(const node::Node& node, NodeInputSink& input_sink,
+                                       Instant now) {
   handle_replies(now);
   send_at_ = kNever;
-  if (now >= expire_at_) expire_calls(node, target, now);
+  if (now >= expire_at_) expire_calls(node, input_sink, now);
   if (!close_reason_.empty() || !unavailable_reason(node).empty()) return;
-  resend_on_leader_change(node, target);
+  resend_on_leader_change(node, input_sink);
   assign_sessions();
-  send_due_calls(target, now);
+  send_due_calls(input_sink, now);
 }
 
 Instant LocalCallTracker::deadline() const {
@@ -145,10 +146,11 @@ void LocalCallTracker::fail_call(ActiveCall active_call, const std::string& why)
 
 // ---- Timeouts and shutdown -------------------------------------------------------------------
 
-void LocalCallTracker::expire_calls(const node::Node& node, NodeInputSink& target, Instant now) {
-  const std::string unavailable{unavailable_reason(node)};
+void LocalCallTracker::expire_calls(const node::Node& node, NodeInputSink& input_sink,
+                                    Instant now) {
+  const std::string unavailable_error{unavailable_reason(node)};
   const std::string timeout_error =
-      unavailable.empty() ? "TIMEOUT there was no answer in time" : unavailable;
+      unavailable_error.empty() ? "TIMEOUT there was no answer in time" : unavailable_error;
   expire_at_ = kNever;
   const auto is_expired = [&](const LocalCall& call) {
     if (call.deadline > now) expire_at_ = std::min(expire_at_, call.deadline);
@@ -157,7 +159,7 @@ void LocalCallTracker::expire_calls(const node::Node& node, NodeInputSink& targe
   for (auto at = in_flight_.begin(); at != in_flight_.end();) {
     const auto current = at++;
     if (!is_expired(current->second.call)) continue;
-    target.step(node::ClientGone{.client = {current->first}});
+    input_sink.step(node::ClientGone{.client = {current->first}});
     ActiveCall active_call = std::move(in_flight_.extract(current).mapped());
     if (active_call.may_modify_state()) active_call.indeterminate_error = timeout_error;
     fail_call(std::move(active_call), timeout_error);
@@ -167,16 +169,16 @@ void LocalCallTracker::expire_calls(const node::Node& node, NodeInputSink& targe
       unsent_calls_.push_back(std::move(active_call));
       continue;
     }
-    const std::string why = unavailable.empty() && !active_call.last_error.empty()
+    const std::string why = unavailable_error.empty() && !active_call.last_error.empty()
                                 ? active_call.last_error
                                 : timeout_error;
     fail_call(std::move(active_call), why);
   }
   for (; !awaiting_session_.empty() && is_expired(awaiting_session_.front());
        awaiting_session_.pop_front()) {
-    const std::string why = unavailable.empty()
+    const std::string why = unavailable_error.empty()
                                 ? "BUSY timed out waiting for earlier submits to complete"
-                                : unavailable;
+                                : unavailable_error;
     awaiting_session_.front().end(std::unexpected{CallError{ErrorKind::refused, why}});
   }
 }
@@ -204,13 +206,13 @@ void LocalCallTracker::fail_all_calls(const std::string& why) {
 
 /// After a leader change, resends all writes that are safe to retry. A deposed leader fails a write
 /// only once another entry commits at its index, which may never happen in an idle cluster.
-void LocalCallTracker::resend_on_leader_change(const node::Node& node, NodeInputSink& target) {
+void LocalCallTracker::resend_on_leader_change(const node::Node& node, NodeInputSink& input_sink) {
   const Term term = node.raft()->hard_state().current_term;
   if (std::exchange(term_, term) == term) return;
   for (auto at = in_flight_.begin(); at != in_flight_.end();) {
     const auto current = at++;
     if (current->second.attempt == Attempt::sessionless) continue;
-    target.step(node::ClientGone{.client = {current->first}});
+    input_sink.step(node::ClientGone{.client = {current->first}});
     ActiveCall active_call = std::move(in_flight_.extract(current).mapped());
     if (active_call.may_modify_state()) active_call.indeterminate_error = "the leader has changed";
     unsent_calls_.push_back(std::move(active_call));
@@ -230,7 +232,7 @@ void LocalCallTracker::assign_sessions() {
   }
 }
 
-void LocalCallTracker::send_due_calls(NodeInputSink& target, Instant now) {
+void LocalCallTracker::send_due_calls(NodeInputSink& input_sink, Instant now) {
   for (std::size_t remaining = unsent_calls_.size(); remaining > 0; --remaining) {
     ActiveCall active_call = std::move(unsent_calls_.front());
     unsent_calls_.pop_front();
@@ -239,7 +241,7 @@ void LocalCallTracker::send_due_calls(NodeInputSink& target, Instant now) {
     // outcome.
     const bool is_near_deadline = active_call.call.deadline - now < min_attempt_time_;
     if (send_time <= now && !is_near_deadline) {
-      send(std::move(active_call), target);
+      send(std::move(active_call), input_sink);
       continue;
     }
     if (!is_near_deadline) send_at_ = std::min(send_at_, send_time);
@@ -248,7 +250,7 @@ void LocalCallTracker::send_due_calls(NodeInputSink& target, Instant now) {
 }
 
 /// Each attempt uses a fresh client id, so that the node does not order attempts with each other.
-void LocalCallTracker::send(ActiveCall active_call, NodeInputSink& target) {
+void LocalCallTracker::send(ActiveCall active_call, NodeInputSink& input_sink) {
   std::vector<std::byte> command;
   if (active_call.call.kind != LocalCall::Kind::write ||
       std::exchange(active_call.skip_session, false)) {
@@ -264,7 +266,8 @@ void LocalCallTracker::send(ActiveCall active_call, NodeInputSink& target) {
   }
   last_client_id_ += 1;
   in_flight_.emplace(last_client_id_, std::move(active_call));
-  target.step(node::ClientRequest{.client = {last_client_id_}, .request = {1}, .command = command});
+  input_sink.step(
+      node::ClientRequest{.client = {last_client_id_}, .request = {1}, .command = command});
 }
 
 }  // namespace snowflk::real

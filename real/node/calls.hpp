@@ -48,7 +48,7 @@ class LocalCallTracker {
   void add(LocalCall call);
   /// Saves the replies that belong to our calls, to be handled after the current step.
   void take(std::span<const node::Reply> replies);
-  void process_pending(const node::Node& node, NodeInputSink& target, Instant now);
+  void process_pending(const node::Node& node, NodeInputSink& input_sink, Instant now);
   [[nodiscard]] Instant deadline() const;
   void delay_requests_until(Instant end) { delayed_until_ = end; }
 
@@ -84,11 +84,11 @@ class LocalCallTracker {
   void schedule_retry(ActiveCall active_call, Instant send_time);
   void finish(ActiveCall active_call, LocalCallResult end);
   void fail_call(ActiveCall active_call, const std::string& why);
-  void resend_on_leader_change(const node::Node& node, NodeInputSink& target);
-  void expire_calls(const node::Node& node, NodeInputSink& target, Instant now);
+  void resend_on_leader_change(const node::Node& node, NodeInputSink& input_sink);
+  void expire_calls(const node::Node& node, NodeInputSink& input_sink, Instant now);
   void assign_sessions();
-  void send_due_calls(NodeInputSink& target, Instant now);
-  void send(ActiveCall active_call, NodeInputSink& target);
+  void send_due_calls(NodeInputSink& input_sink, Instant now);
+  void send(ActiveCall active_call, NodeInputSink& input_sink);
 
   std::size_t sessions_max_;
   Duration min_attempt_time_;      // minimum time left to start another attempt

@@ -12,7 +12,7 @@ namespace snowflk {
 namespace {
 
 constexpr std::size_t kSessionsMax = 512;
-static_assert(kSessionsMax * raft::kMembersMax <= kShippedBounds.sessions_max);
+static_assert(kSessionsMax * raft::kMembersMax <= kProductionBounds.sessions_max);
 constexpr u16 kFirstLocalPort = 17001;  // below the kernel's ephemeral port range
 
 void require(const real::Result<void>& result) {

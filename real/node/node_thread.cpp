@@ -202,13 +202,13 @@ void NodeThread::after_step(const node::Node& node, const node::Effects& effects
   if (notifier_.on_step(node, effects.events)) leader_changed_ = true;
 }
 
-void NodeThread::process_pending(const node::Node& node, NodeInputSink& target, Instant now) {
+void NodeThread::process_pending(const node::Node& node, NodeInputSink& input_sink, Instant now) {
   const bool has_booted =
       node.phase() != node::Phase::booting && node.phase() != node::Phase::stopped;
   if (has_booted && !std::exchange(has_started_, true)) start_promise_.set_value();
   leader_changed_ = false;
   notifier_.flush_deferred();
-  calls_.process_pending(node, target, now);
+  calls_.process_pending(node, input_sink, now);
 }
 
 Instant NodeThread::deadline() const { return leader_changed_ ? Instant{0} : calls_.deadline(); }

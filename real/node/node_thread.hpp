@@ -56,7 +56,7 @@ class NodeThread final : private InProcessClient {
   std::string serve();
   void on_wake(Server& server);
   void after_step(const node::Node& node, const node::Effects& effects) override;
-  void process_pending(const node::Node& node, NodeInputSink& target, Instant now) override;
+  void process_pending(const node::Node& node, NodeInputSink& input_sink, Instant now) override;
   [[nodiscard]] Instant deadline() const override;
   void delay_requests_until(Instant end) override { calls_.delay_requests_until(end); }
 

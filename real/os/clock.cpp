@@ -33,7 +33,9 @@ WallTime wall_now() {
 
 node::Now now() { return node::Now{.monotonic = monotonic_now(), .wall = wall_now()}; }
 
-void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
+void sleep_for(Duration duration) {
+  std::this_thread::sleep_for(std::chrono::nanoseconds{duration.value});
+}
 
 std::string utc_text(i64 time) {
   std::tm parts{};

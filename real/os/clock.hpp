@@ -10,7 +10,7 @@ namespace snowflk::real {
 Instant monotonic_now();
 WallTime wall_now();
 node::Now now();
-void sleep_for(Duration span);
+void sleep_for(Duration duration);
 
 /// 64 random bits from the kernel. Aborts if getrandom() fails.
 u64 entropy();

@@ -23,7 +23,7 @@ struct LogWriter::Backlog {
   bool is_closed = false;
 
   // One write() per line, so that lines from several processes do not interleave in a pipe.
-  void write_out(std::string_view line) const {
+  void write_line(std::string_view line) const {
     while (!line.empty()) {
       const ssize_t count = ::write(descriptor, line.data(), line.size());
       if (count >= 0) {
@@ -43,7 +43,7 @@ struct LogWriter::Backlog {
       if (is_closed) return;
       const std::string_view line = lines.front();
       lock.unlock();
-      write_out(line);
+      write_line(line);
       lock.lock();
       bytes -= line.size();
       lines.pop_front();

@@ -34,7 +34,7 @@ class BlockedSignals {
 
 template <class Work>
 Result<void> start_thread(std::thread& thread, Work work) {
-  const BlockedSignals blocked;
+  const BlockedSignals blocked_signals;
   try {
     thread = std::thread{std::move(work)};
   } catch (const std::system_error& error) {

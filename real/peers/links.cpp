@@ -12,12 +12,12 @@ constexpr u64 kReservedMemberLinks = 8;  // member links; any more count as non-
 
 }  // namespace
 
-Links::Links(const Config& config, const Secrets& secrets, Poller& poller, NodeInputSink& target,
-             ListeningPort port, Resolver resolver)
+Links::Links(const Config& config, const Secrets& secrets, Poller& poller,
+             NodeInputSink& input_sink, ListeningPort port, Resolver resolver)
     : config_(config),
       secrets_(secrets),
       poller_(poller),
-      target_(target),
+      input_sink_(input_sink),
       self_(config.options.self),
       sender_{.cluster = config.options.cluster, .self = config.options.self},
       port_(std::move(port)),
@@ -27,13 +27,13 @@ Links::Links(const Config& config, const Secrets& secrets, Poller& poller, NodeI
 }
 
 Result<std::unique_ptr<Links>> Links::start(const Config& config, const Secrets& secrets,
-                                            Poller& poller, NodeInputSink& target) {
+                                            Poller& poller, NodeInputSink& input_sink) {
   auto port = ListeningPort::start(config.listen_peers, Source::peer_listener, poller, true);
   if (!port) return std::unexpected{port.error()};
   auto resolver = Resolver::start(poller);
   if (!resolver) return std::unexpected{resolver.error()};
   return std::unique_ptr<Links>{
-      new Links{config, secrets, poller, target, std::move(*port), std::move(*resolver)}};
+      new Links{config, secrets, poller, input_sink, std::move(*port), std::move(*resolver)}};
 }
 
 void Links::open() {
@@ -41,9 +41,9 @@ void Links::open() {
   port_.set_open(true);
 }
 
-void Links::cut_off(bool cut) {
-  cut_off_ = cut;
-  if (!cut) return;
+void Links::cut_off(bool isolated) {
+  is_isolated_ = isolated;
+  if (!isolated) return;
   for (auto& [number, link] : links_) end(link, "this node is cut off");
 }
 
@@ -98,7 +98,7 @@ void Links::on_timer(Instant now) {
   port_.on_timer(now);
   if (!is_open_) return;
   for (auto& peer : peers_) {
-    if (should_resolve_address(peer) && peer.dial_at <= now) resolve_address(peer, now);
+    if (should_resolve_address(peer) && peer.next_dial_at <= now) resolve_address(peer, now);
   }
 }
 
@@ -112,7 +112,7 @@ Instant Links::deadline() const {
   }
   if (!is_open_) return first;
   for (const auto& peer : peers_) {
-    if (should_resolve_address(peer)) first = std::min(first, peer.dial_at);
+    if (should_resolve_address(peer)) first = std::min(first, peer.next_dial_at);
   }
   return first;
 }
@@ -162,11 +162,11 @@ bool Links::close(u64 number, Instant now) {
   if (has_failed_tls) peer->use_plaintext_next = config_.tls_peers == TlsMode::optional;
   // Reset the count, so that a lost link and each new kind of TLS failure is logged once.
   if (was_up || (has_failed_tls && std::exchange(peer->last_tls_error, why) != why)) {
-    peer->failures = 0;
+    peer->failures_since_up = 0;
   }
   if (peer->link == 0) log_failure(*peer, why, now);
   if (epoch == 0) return false;
-  target_.step(node::PeerDown{.peer = id, .epoch = epoch});
+  input_sink_.step(node::PeerDown{.peer = id, .epoch = epoch});
   return true;
 }
 

@@ -47,7 +47,7 @@ class Links {
   /// Binds the peer port. No peer is accepted or dialled until open(). All arguments must outlive
   /// the result.
   static Result<std::unique_ptr<Links>> start(const Config& config, const Secrets& secrets,
-                                              Poller& poller, NodeInputSink& target);
+                                              Poller& poller, NodeInputSink& input_sink);
 
   void open();
   /// Sets the version of the user-defined type that later handshakes announce.
@@ -58,8 +58,8 @@ class Links {
   /// Call after reloading certificates. Closes links whose CA is no longer trusted.
   void on_secrets_reloaded();
   /// Starts or ends a simulated partition that isolates this node from all peers.
-  void cut_off(bool cut);
-  [[nodiscard]] bool is_cut_off() const { return cut_off_; }
+  void cut_off(bool isolated);
+  [[nodiscard]] bool is_cut_off() const { return is_isolated_; }
 
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener_ready(Instant now);
@@ -114,16 +114,16 @@ class Links {
     NodeId id;
     Address address{};                // unset if unknown
     bool listed = false;              // unlisted peers are dropped when their link closes
-    bool resolving = false;           // a DNS lookup is in progress
+    bool is_resolving = false;        // a DNS lookup is in progress
     std::size_t dial_attempts = 0;    // number of connection attempts
     u64 link = 0;                     // number of the established link, or 0
     u64 outgoing = 0;                 // number of the outgoing link that is not up yet, or 0
-    u64 last_epoch = 0;               // epoch of the latest link
-    Instant dial_at{0};               // time of the next connection attempt
+    u64 last_link_epoch = 0;          // epoch of the latest link
+    Instant next_dial_at{0};          // time of the next connection attempt
     Duration backoff{0};              // current reconnect delay
     bool use_plaintext_next = false;  // TLS is optional and the last handshake failed
     std::string last_tls_error{};     // the last TLS error that was logged
-    u64 failures = 0;                 // failures since the link was last up
+    u64 failures_since_up = 0;        // failures since the link was last up
     u64 link_replacements = 0;  // times in quick succession that a new link replaced a live one
     Instant duplicate_id_until{0};
 
@@ -133,7 +133,7 @@ class Links {
     }
   };
 
-  Links(const Config& config, const Secrets& secrets, Poller& poller, NodeInputSink& target,
+  Links(const Config& config, const Secrets& secrets, Poller& poller, NodeInputSink& input_sink,
         ListeningPort port, Resolver resolver);
   Link* find_link(NodeId id) { return const_cast<Link*>(link_to(id)); }
   Peer* find_peer(NodeId id);
@@ -175,7 +175,7 @@ class Links {
   const Config& config_;
   const Secrets& secrets_;
   Poller& poller_;
-  NodeInputSink& target_;
+  NodeInputSink& input_sink_;
   NodeId self_;
   wire::Sender sender_;
   u32 type_version_ = 1;
@@ -183,7 +183,7 @@ class Links {
   Resolver resolver_;
   bool is_open_ = false;
   bool rebound_to_wildcard_ = false;
-  bool cut_off_ = false;
+  bool is_isolated_ = false;
   u64 frames_skipped_ = 0;
   u64 handshakes_refused_ = 0;
   RateLimitedLog rate_limited_log_;

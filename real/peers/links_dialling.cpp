@@ -30,7 +30,7 @@ Links::Peer* Links::find_peer(NodeId id) {
 Links::Peer& Links::find_or_add(NodeId id) {
   const auto at = std::ranges::lower_bound(peers_, id, {}, &Peer::id);
   if (at != peers_.end() && at->id == id) return *at;
-  return *peers_.insert(at, {.id = id, .last_epoch = dropped_epoch_max_});
+  return *peers_.insert(at, {.id = id, .last_link_epoch = dropped_epoch_max_});
 }
 
 void Links::update(std::span<const Member> listed, DialPolicy dial_policy, Instant now) {
@@ -43,15 +43,15 @@ void Links::update(std::span<const Member> listed, DialPolicy dial_policy, Insta
     if (peer.address == member.address && (was_dialling_all || peer.id < self_)) continue;
     peer.address = member.address;
     peer.backoff = Duration{0};
-    peer.dial_at = peer.id > self_ && should_dial(peer) ? now + kLowerIdDialDelay : now;
+    peer.next_dial_at = peer.id > self_ && should_dial(peer) ? now + kLowerIdDialDelay : now;
   }
   drop_unlisted_peers();
 }
 
 void Links::drop_unlisted_peers() {
   std::erase_if(peers_, [&](const Peer& peer) {
-    if (peer.listed || peer.resolving || peer.link != 0 || peer.outgoing != 0) return false;
-    dropped_epoch_max_ = std::max(dropped_epoch_max_, peer.last_epoch);
+    if (peer.listed || peer.is_resolving || peer.link != 0 || peer.outgoing != 0) return false;
+    dropped_epoch_max_ = std::max(dropped_epoch_max_, peer.last_link_epoch);
     return true;
   });
 }
@@ -78,7 +78,7 @@ void Links::schedule_redial(Peer& peer, Instant now) const {
   if (config_.options.voters == std::vector{peer.id}) {
     peer.backoff = kSoleInitialMemberRedialInterval;
   }
-  peer.dial_at = now + peer.backoff;
+  peer.next_dial_at = now + peer.backoff;
 }
 
 /// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
@@ -91,15 +91,15 @@ bool Links::should_resolve_address(const Peer& peer) const {
 /// Resolves the host name before every dial, because its DNS record may change or appear later.
 void Links::resolve_address(Peer& peer, Instant now) {
   schedule_redial(peer, now);
-  if (peer.resolving) return;
-  peer.resolving = true;
+  if (peer.is_resolving) return;
+  peer.is_resolving = true;
   resolver_.start_lookup(peer.id, peer.address);
 }
 
 void Links::on_resolved(Instant now) {
   for (const ResolvedHost& host : resolver_.collect_results()) {
     Peer& peer = *find_peer(host.member);
-    peer.resolving = false;
+    peer.is_resolving = false;
     if (!host.endpoints) {
       log_failure(peer, host.endpoints.error().text, now);
       continue;
@@ -130,7 +130,7 @@ void Links::rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint) {
 }
 
 void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
-  if (cut_off_) return schedule_redial(peer, now);
+  if (is_isolated_) return schedule_redial(peer, now);
   peer.dial_attempts += 1;
   auto fd = endpoint.dial();
   if (!fd) return log_failure(peer, fd.error().text, now);  // on_timer() tries again.
@@ -144,8 +144,8 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
 
 /// Logs once per outage, not once per connection attempt.
 void Links::log_failure(Peer& peer, std::string_view why, Instant now) {
-  peer.failures += 1;
-  if (peer.failures > 1) return;
+  peer.failures_since_up += 1;
+  if (peer.failures_since_up > 1) return;
   const std::string line = fmt::format("peer {} is down: {}", peer.id.value, why);
   peer.listed ? log(LogLevel::warn, "{}", line)
               : rate_limited_log_.log(LogLevel::info, now, "down", line);

@@ -69,7 +69,7 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   }
   if (kind == wire::kFrameKindOf<wire::Ping>) return on_ping(link, frame);
   if (kind == wire::kFrameKindOf<wire::Report>) return on_report(link, frame);
-  target_.step(node::FrameReceived{.from = link.peer, .frame = frame});
+  input_sink_.step(node::FrameReceived{.from = link.peer, .frame = frame});
 }
 
 void Links::on_ping(Link& link, Bytes bytes) {
@@ -100,7 +100,8 @@ void Links::on_report(Link& link, Bytes bytes) {
 
 void Links::request_report(NodeId peer) {
   Link* link = find_link(peer);
-  if (link == nullptr || link->report_pending || link->minor < wire::Report::kSince) return;
+  if (link == nullptr || link->report_pending || link->minor < wire::Report::kMinProtocolVersion)
+    return;
   link->report_pending = true;
   wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
 }

@@ -12,7 +12,7 @@ void Links::on_listener_ready(Instant now) {
   // Accept one per loop iteration, so that a member can finish its handshake before a connection
   // flood evicts it.
   auto fd = port_.accept(now);
-  if (!fd || cut_off_ || !evict_pending_handshake(now)) return;  // Dropping `fd` closes it.
+  if (!fd || is_isolated_ || !evict_pending_handshake(now)) return;  // Dropping `fd` closes it.
   Link* const link = adopt(std::move(*fd), false, now);
   if (link != nullptr && config_.tls_peers != TlsMode::off) {
     link->stream.accept_tls(*secrets_.tls, true);
@@ -193,18 +193,18 @@ void Links::establish_link(Link& link) {
     // PeerUp for the new one.
     end(existing->second, "the peer has opened a new connection");
     if (existing->second.epoch != 0) {
-      target_.step(node::PeerDown{.peer = peer.id, .epoch = existing->second.epoch});
+      input_sink_.step(node::PeerDown{.peer = peer.id, .epoch = existing->second.epoch});
       existing->second.epoch = 0;
     }
   }
   link.state = LinkState::up;
-  link.epoch = ++peer.last_epoch;
+  link.epoch = ++peer.last_link_epoch;
   peer.link = link.number;
   peer.backoff = Duration{0};
-  peer.failures = 0;
+  peer.failures_since_up = 0;
   peer.last_tls_error.clear();
   peer.use_plaintext_next = false;
-  target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
+  input_sink_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
 }
 
 }  // namespace snowflk::real

@@ -90,17 +90,17 @@ class Client {
   RequestKind in_flight_kind = RequestKind::read;  // kind of the requests in flight
   u32 in_flight = 0;                               // number of requests in flight
   u64 longest_value_bytes = 0;                     // largest value that those requests may create
-  bool blocked = false;           // a parsed request is blocked (Clients::must_wait)
-  bool throttled = false;         // The client is at a limit, so its input is not parsed for now.
-  bool draining = false;          // read no more; close when all replies are sent
+  bool blocked = false;           // a parsed request is blocked (Clients::must_block_request)
+  bool is_throttled = false;      // The client is at a limit, so its input is not parsed for now.
+  bool is_draining = false;       // read no more; close when all replies are sent
   bool input_ended = false;       // EOF was received
   bool broken = false;            // the connection is dead in both directions
-  bool scheduled = false;         // queued in `Clients::scheduled_clients_`
+  bool is_scheduled = false;      // queued in `Clients::scheduled_clients_`
   bool memory_blocked = false;    // blocked until other clients use less memory
   bool awaits_handshake = false;  // TLS handshake input is waiting to be processed
   bool awaits_login = false;      // a password check is in progress
   std::optional<SharedUser> login_result;  // result of the password check; null if it failed
-  u64 memory_needed = 0;                   // bytes that the blocked request needs, or 0
+  u64 memory_needed_bytes = 0;             // bytes that the blocked request needs, or 0
   u64 memory_priority = 0;                 // priority while blocked on memory; lower goes first
   Instant unauthenticated_since = kNever;
   Instant stalled_since = kNever;  // when sending replies last made progress; kNever if none wait

@@ -28,7 +28,7 @@ std::string client_info_line(const Session& session, Instant now) {
       session.id, session.address, session.local_address, session.fd, session.name,
       whole_seconds(now - session.since), whole_seconds(now - session.last_active),
       session.channels.size(), session.patterns.size(),
-      transaction.is_open ? std::to_string(transaction.commands) : "-1", session.last,
+      transaction.is_open ? std::to_string(transaction.commands) : "-1", session.last_command,
       user_name_of(session), static_cast<int>(session.protocol), session.library_name,
       session.library_version);
 }
@@ -38,11 +38,11 @@ void list_clients(Call& call) {
   std::vector<u64> requested_ids;
   bool matches_nothing = false;
   if (call.args.size() > 2) {
-    const bool ids = equals_ignore_case(call.args[2], "id") && call.args.size() > 3;
-    const bool type = equals_ignore_case(call.args[2], "type") && call.args.size() == 4;
-    if (!ids && !type) return reply_with_error(call, kv::syntax_error().text);
+    const bool filters_by_id = equals_ignore_case(call.args[2], "id") && call.args.size() > 3;
+    const bool filters_by_type = equals_ignore_case(call.args[2], "type") && call.args.size() == 4;
+    if (!filters_by_id && !filters_by_type) return reply_with_error(call, kv::syntax_error().text);
     for (const Bytes arg : call.args.subspan(3)) {
-      if (type) {
+      if (filters_by_type) {
         matches_nothing = !equals_ignore_case(arg, "normal");
         continue;
       }

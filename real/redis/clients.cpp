@@ -35,28 +35,28 @@ std::string random_id() {
 }  // namespace
 
 Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller,
-                 NodeInputSink& target, StatusSource& status, ListeningPort port)
+                 NodeInputSink& input_sink, StatusSource& status, ListeningPort port)
     : config_(config),
       secrets_(secrets),
       poller_(poller),
-      target_(target),
-      status_(status),
-      started_(monotonic_now()),
+      input_sink_(input_sink),
+      status_source_(status),
+      started_at_(monotonic_now()),
       run_id_(random_id()),
       port_(std::move(port)) {
   if (config.limits.client_idle_timeout > Duration{0}) {
-    next_client_check_at_ = started_ + kClientCheckInterval;
+    next_client_check_at_ = started_at_ + kClientCheckInterval;
   }
 }
 
 Result<std::unique_ptr<Clients>> Clients::start(const Config& config, const Secrets& secrets,
-                                                Poller& poller, NodeInputSink& target,
+                                                Poller& poller, NodeInputSink& input_sink,
                                                 StatusSource& status) {
   auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller,
                                    is_own_host(config, config.listen_clients.host));
   if (!port) return std::unexpected{port.error()};
   return std::unique_ptr<Clients>{
-      new Clients{config, secrets, poller, target, status, std::move(*port)}};
+      new Clients{config, secrets, poller, input_sink, status, std::move(*port)}};
 }
 
 void Clients::rebind_to_wildcard() {
@@ -75,7 +75,7 @@ void Clients::rebind_to_wildcard() {
 void Clients::begin_shutdown() {
   port_.close();
   for (auto& [id, client] : clients_) {
-    client.draining = true;
+    client.is_draining = true;
     schedule(client);
   }
 }
@@ -91,13 +91,13 @@ void Clients::update_leader(NodeId leader, std::span<const Member> members, Inst
   if (notifications.empty() && !should_disconnect) return;
   if (should_disconnect) last_leaderless_disconnect_ = now;
   for (auto& [id, client] : clients_) {
-    if (!client.session.close_if_leaderless || client.draining) continue;
+    if (!client.session.close_if_leaderless || client.is_draining) continue;
     resp_.clear();
     for (const Notification& notification : notifications) {
       append_messages(client.session, notification, resp_);
     }
     client.enqueue_local_reply(resp_, false);
-    client.draining = should_disconnect;
+    client.is_draining = should_disconnect;
     schedule(client);
   }
 }
@@ -108,7 +108,7 @@ void Clients::on_listener_ready(Instant now) {
   for (int accepted = 0; accepted < kAcceptsPerIteration; ++accepted) {
     auto fd = port_.accept(now);
     if (!fd) return;
-    if (clients_.size() >= config_.limits.connections_max && !unauthenticated_.empty()) {
+    if (clients_.size() >= config_.limits.connections_max && !unauthenticated_clients_.empty()) {
       evict_oldest_unauthenticated("the client has not logged in, and all connections are in use",
                                    now);
     }
@@ -129,7 +129,7 @@ void Clients::reject_connection(Fd fd) {
 }
 
 void Clients::adopt(Fd fd, Instant now) {
-  const u64 id = ++last_id_;
+  const u64 id = ++last_client_id_;
   const int number = fd.get();
   enable_tcp_keepalive(number);
   auto stream =
@@ -169,18 +169,18 @@ void Clients::close(u64 id, Instant now) {
                                       client.session.address, client.close_reason));
   }
   set_memory_use(client, {});
-  unauthenticated_.erase({client.unauthenticated_since, id});
-  handshakes_.erase(id);
+  unauthenticated_clients_.erase({client.unauthenticated_since, id});
+  pending_handshakes_.erase(id);
   wait_command_clients_.erase(id);
   logins_.forget(id);
   clients_.erase(found);
   sessions_.erase(id);
-  if (has_requests_in_flight) target_.step(node::ClientGone{.client = node::ClientId{id}});
+  if (has_requests_in_flight) input_sink_.step(node::ClientGone{.client = node::ClientId{id}});
 }
 
 void Clients::schedule(Client& client) {
-  if (client.scheduled) return;
-  client.scheduled = true;
+  if (client.is_scheduled) return;
+  client.is_scheduled = true;
   scheduled_clients_.push_back(client.session.id);
 }
 
@@ -192,18 +192,18 @@ void Clients::on_ready(const PollEvent& ready, Instant now) {
   Client& client = found->second;
   schedule(client);
   if (ready.broken) {
-    client.draining = true;
+    client.is_draining = true;
     client.input_ended = true;
     client.stream.input.consume(client.stream.input.size());
     client.stream.output.consume(client.stream.output.size());
     client.broken = true;
     return;
   }
-  if (!ready.readable || client.draining || client.input_ended) return;
+  if (!ready.readable || client.is_draining || client.input_ended) return;
   if (exceeds_hard_memory_limit()) return;  // Free memory in this iteration, and read in the next.
   if (!client.stream.is_handshaking()) return receive(client, now);
   client.awaits_handshake = true;
-  handshakes_.insert(client.session.id);
+  pending_handshakes_.insert(client.session.id);
 }
 
 void Clients::receive(Client& client, Instant now) {
@@ -220,7 +220,7 @@ void Clients::receive(Client& client, Instant now) {
 /// Whether `client` may buffer up to query_buffer_max: it is authenticated and not blocked, so its
 /// input is one incomplete request.
 bool Clients::may_buffer_large_request(const Client& client) const {
-  return !client.blocked && !client.throttled && has_capacity(client) &&
+  return !client.blocked && !client.is_throttled && has_capacity(client) &&
          !client.is_unauthenticated();
 }
 
@@ -290,23 +290,23 @@ void Clients::send(Client& client, Instant now) {
 
 /// Flushes before a slow-client check, so that a client is not blamed for the server's own delay.
 void Clients::flush_before_slow_client_check(Client& client, Instant now) {
-  if (!client.scheduled) return;
+  if (!client.is_scheduled) return;
   send(client, now);
   update_memory_use(client);
 }
 
 /// Polls `client` for input only while it has capacity for more requests.
 void Clients::update_read_interest(Client& client) {
-  const bool full = client.stream.input.size() >= kReadAheadBytes;
-  const bool pause_reading = full && !may_buffer_large_request(client);
-  client.stream.set_read_enabled(!client.draining && !client.input_ended && !pause_reading &&
+  const bool is_input_buffer_full = client.stream.input.size() >= kReadAheadBytes;
+  const bool pause_reading = is_input_buffer_full && !may_buffer_large_request(client);
+  client.stream.set_read_enabled(!client.is_draining && !client.input_ended && !pause_reading &&
                                  !client.awaits_handshake);
 }
 
 /// Whether `client` sends no more requests and has all its replies.
 bool Clients::is_finished(const Client& client) {
-  const bool input_exhausted = client.input_ended && !client.blocked && !client.throttled;
-  if (!client.draining && !input_exhausted) return false;
+  const bool input_exhausted = client.input_ended && !client.blocked && !client.is_throttled;
+  if (!client.is_draining && !input_exhausted) return false;
   return client.unanswered_count() == 0 && client.stream.output.empty();
 }
 
@@ -328,7 +328,7 @@ bool Clients::process_pending(node::Now now) {
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     Client& client = found->second;
-    client.scheduled = false;
+    client.is_scheduled = false;
     process_requests(client, now);
     send(client, now.monotonic);
     client.stream.input.shrink_if_empty();
@@ -339,7 +339,7 @@ bool Clients::process_pending(node::Now now) {
     }
     update_read_interest(client);
     // Reschedule a throttled client that has capacity again.
-    if (client.throttled && has_capacity(client)) schedule(client);
+    if (client.is_throttled && has_capacity(client)) schedule(client);
   }
   update_command_rate(now.monotonic);
   enforce_memory_limit(now.monotonic);
@@ -361,10 +361,11 @@ void Clients::update_command_rate(Instant now) {
 }
 
 Instant Clients::deadline() const {
-  if (!handshakes_.empty()) return started_;
+  if (!pending_handshakes_.empty()) return started_at_;
   const Instant login_deadline =
-      unauthenticated_.empty() ? kNever
-                               : unauthenticated_.begin()->first + config_.limits.login_timeout;
+      unauthenticated_clients_.empty()
+          ? kNever
+          : unauthenticated_clients_.begin()->first + config_.limits.login_timeout;
   return std::min({next_client_check_at_, wait_command_poll_at_, port_.deadline(),
                    logins_.deadline(), login_deadline, leaderless_disconnect_at()});
 }

@@ -28,7 +28,7 @@ class Clients {
  public:
   /// Starts listening. All arguments must outlive the result.
   static Result<std::unique_ptr<Clients>> start(const Config& config, const Secrets& secrets,
-                                                Poller& poller, NodeInputSink& target,
+                                                Poller& poller, NodeInputSink& input_sink,
                                                 StatusSource& status);
 
   // ---- Events of the poller -----------------------------------------------------------------
@@ -68,7 +68,7 @@ class Clients {
   void delay_requests_until(Instant end) { port_.pause_until(end); }
 
  private:
-  Clients(const Config& config, const Secrets& secrets, Poller& poller, NodeInputSink& target,
+  Clients(const Config& config, const Secrets& secrets, Poller& poller, NodeInputSink& input_sink,
           StatusSource& status, ListeningPort port);
   void reject_connection(Fd fd);
   void adopt(Fd fd, Instant now);
@@ -101,8 +101,8 @@ class Clients {
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_capacity(const Client& client) const;
   [[nodiscard]] bool may_buffer_large_request(const Client& client) const;
-  [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec,
-                               std::span<const Bytes> args);
+  [[nodiscard]] bool must_block_request(Client& client, const kv::CommandSpec& spec,
+                                        std::span<const Bytes> args);
   [[nodiscard]] static bool is_finished(const Client& client);
 
   // ---- Global client memory limit -----------------------------------------------------------
@@ -141,26 +141,27 @@ class Clients {
   const Config& config_;
   const Secrets& secrets_;
   Poller& poller_;
-  NodeInputSink& target_;
-  StatusSource& status_;
-  Instant started_;
+  NodeInputSink& input_sink_;
+  StatusSource& status_source_;
+  Instant started_at_;
   std::string run_id_;
   ListeningPort port_;
-  u64 last_id_ = 0;
+  u64 last_client_id_ = 0;
   Sessions sessions_;
   std::map<u64, Client> clients_;
   Sentinel sentinel_{config_};
   /// When clients were last disconnected for lack of a leader.
   Instant last_leaderless_disconnect_{0};
   Logins logins_{secrets_.users};
-  std::set<std::pair<Instant, u64>> unauthenticated_;  // unauthenticated clients: (since, id)
-  std::set<u64> handshakes_;  // clients with TLS handshake input to process
+  std::set<std::pair<Instant, u64>>
+      unauthenticated_clients_;       // unauthenticated clients: (since, id)
+  std::set<u64> pending_handshakes_;  // clients with TLS handshake input to process
   RateLimitedLog rate_limited_log_;
   Counters counters_;
   Instant rate_sampled_at_{0};
   u64 commands_at_last_sample_ = 0;
-  MemoryUse memory_;  // total over all clients
-  std::vector<u64> memory_blocked_;
+  MemoryUse total_memory_;  // total over all clients
+  std::vector<u64> memory_blocked_clients_;
   u64 priority_base_ = 0;    // grows over time, so that large requests do not starve
   u64 submitted_count_ = 0;  // requests that have gone to the core
   // Every reply's size is predicted until `submitted_count_` reaches this count.

@@ -22,13 +22,13 @@ void Clients::update_auth_state(Client& client, Instant now) {
   const bool is_unauthenticated = !client.session.user || lacks_tls ||
                                   (client.stream.tls() != nullptr && !client.session.has_tls);
   if (is_unauthenticated == client.is_unauthenticated()) return;
-  unauthenticated_.erase({client.unauthenticated_since, client.session.id});
+  unauthenticated_clients_.erase({client.unauthenticated_since, client.session.id});
   client.unauthenticated_since = is_unauthenticated ? now : kNever;
-  if (is_unauthenticated) unauthenticated_.emplace(now, client.session.id);
+  if (is_unauthenticated) unauthenticated_clients_.emplace(now, client.session.id);
 }
 
 void Clients::evict_oldest_unauthenticated(std::string_view why, Instant now) {
-  const u64 id = unauthenticated_.begin()->second;
+  const u64 id = unauthenticated_clients_.begin()->second;
   Client& client = clients_.at(id);
   if (client.awaits_login) {
     // LOADING is the only error after which redis-py tries the next Sentinel.
@@ -52,15 +52,17 @@ void Clients::poll_authentication(Instant now) {
     client.login_result = std::move(login_result.user);
     schedule(client);
   }
-  while (!unauthenticated_.empty() &&
-         now - unauthenticated_.begin()->first >= config_.limits.login_timeout) {
+  while (!unauthenticated_clients_.empty() &&
+         now - unauthenticated_clients_.begin()->first >= config_.limits.login_timeout) {
     evict_oldest_unauthenticated(
         "the client did not finish its handshake and login in time (login_timeout)", now);
   }
-  if (handshakes_.empty()) return;
+  if (pending_handshakes_.empty()) return;
   const Instant end = monotonic_now() + kHandshakeTimeBudget;
-  for (bool first = true; !handshakes_.empty() && (first || monotonic_now() < end); first = false) {
-    run_handshake(clients_.at(handshakes_.extract(handshakes_.begin()).value()), now);
+  for (bool first = true; !pending_handshakes_.empty() && (first || monotonic_now() < end);
+       first = false) {
+    run_handshake(clients_.at(pending_handshakes_.extract(pending_handshakes_.begin()).value()),
+                  now);
   }
 }
 
@@ -76,7 +78,7 @@ void Clients::run_handshake(Client& client, Instant now) {
   }
   if (client.stream.has_untrusted_ca()) why = kUntrustedCaText;
   if (why.empty()) return update_auth_state(client, now);
-  client.draining = true;
+  client.is_draining = true;
   counters_.handshakes_refused += 1;
   log_refusal(client, why, now);
 }
@@ -109,7 +111,7 @@ void Clients::on_secrets_reloaded() {
     const bool had_user = client.session.user != nullptr;
     client.session.user = reloaded_user(client.session.user);
     if ((had_user && !client.session.user) || client.stream.has_untrusted_ca()) {
-      client.draining = true;
+      client.is_draining = true;
       schedule(client);
     }
   }

@@ -40,7 +40,7 @@ u64 buffered_bytes_of(const Client& client) {
 /// Predicts the reply size from the stored values, or else from the last reply to the same command.
 Clients::ReplySizePrediction Clients::predict_reply_size(std::string_view name, Bytes command) {
   if (config_.service().type() == nullptr) {
-    if (const auto bytes = estimate_reply(command, target_)) return {.reply_bytes = *bytes};
+    if (const auto bytes = estimate_reply(command, input_sink_)) return {.reply_bytes = *bytes};
   }
   u64& last = last_reply_sizes_[name];
   return {.reply_bytes = last, .last_reply_size = &last};
@@ -71,7 +71,7 @@ void Clients::record_reply_size(u64 bytes) {
 
 u64 Clients::request_bytes(Bytes command, u64& longest_value_bytes) const {
   if (config_.service().type() != nullptr) return command.size();
-  return command.size() + estimate_work(command, target_, longest_value_bytes);
+  return command.size() + estimate_work(command, input_sink_, longest_value_bytes);
 }
 
 /// The memory that a request and its reply will need. Never 0.
@@ -99,14 +99,14 @@ u64 Clients::memory_needed_for(const Client& client, const kv::CommandSpec& spec
 bool Clients::block_if_over_fair_share(Client& client, const kv::CommandSpec& spec,
                                        std::span<const Bytes> args) {
   const u64 used_bytes = client.unsent_reply_bytes() + client.accounted_memory.reserved;
-  if (client.memory_needed == 0) {
-    client.memory_needed = memory_needed_for(client, spec, args);
-    client.memory_priority = priority_base_ + used_bytes + client.memory_needed;
+  if (client.memory_needed_bytes == 0) {
+    client.memory_needed_bytes = memory_needed_for(client, spec, args);
+    client.memory_priority = priority_base_ + used_bytes + client.memory_needed_bytes;
   }
   const u64 fair_share = std::clamp<u64>(config_.limits.client_bytes_max / 4 / clients_.size(),
                                          kFairShareBytesMin, kFairShareBytesMax);
-  if (used_bytes + client.memory_needed <= fair_share) return false;
-  if (!client.memory_blocked) memory_blocked_.push_back(client.session.id);
+  if (used_bytes + client.memory_needed_bytes <= fair_share) return false;
+  if (!client.memory_blocked) memory_blocked_clients_.push_back(client.session.id);
   client.memory_blocked = true;
   return true;
 }
@@ -127,27 +127,30 @@ void Clients::update_memory_use(Client& client) {
 
 void Clients::set_memory_use(Client& client, const MemoryUse& usage) {
   const MemoryUse old = std::exchange(client.accounted_memory, usage);
-  SNOWFLK_ASSERT(memory_.input >= old.input &&
-                 memory_.unsent_reply_bytes >= old.unsent_reply_bytes);
-  SNOWFLK_ASSERT(memory_.reserved >= old.reserved && memory_.predicted >= old.predicted);
-  memory_.input += usage.input - old.input;
-  memory_.unsent_reply_bytes += usage.unsent_reply_bytes - old.unsent_reply_bytes;
-  memory_.reserved += usage.reserved - old.reserved;
-  memory_.predicted += usage.predicted - old.predicted;
+  SNOWFLK_ASSERT(total_memory_.input >= old.input &&
+                 total_memory_.unsent_reply_bytes >= old.unsent_reply_bytes);
+  SNOWFLK_ASSERT(total_memory_.reserved >= old.reserved &&
+                 total_memory_.predicted >= old.predicted);
+  total_memory_.input += usage.input - old.input;
+  total_memory_.unsent_reply_bytes += usage.unsent_reply_bytes - old.unsent_reply_bytes;
+  total_memory_.reserved += usage.reserved - old.reserved;
+  total_memory_.predicted += usage.predicted - old.predicted;
 }
 
 bool Clients::exceeds_half_memory_limit() const {
-  return memory_.unsent_reply_bytes + memory_.reserved >= config_.limits.client_bytes_max / 2;
+  return total_memory_.unsent_reply_bytes + total_memory_.reserved >=
+         config_.limits.client_bytes_max / 2;
 }
 
 /// Whether new requests are limited to a fair share: half the memory is in use, or many large
 /// replies are expected. The latter keeps small reads from queueing behind large ones in the core.
 bool Clients::has_memory_pressure() const {
-  return exceeds_half_memory_limit() || memory_.predicted >= kPredictedBytesMax;
+  return exceeds_half_memory_limit() || total_memory_.predicted >= kPredictedBytesMax;
 }
 
 bool Clients::exceeds_hard_memory_limit() const {
-  return memory_.input + memory_.unsent_reply_bytes >= 2 * config_.limits.client_bytes_max;
+  return total_memory_.input + total_memory_.unsent_reply_bytes >=
+         2 * config_.limits.client_bytes_max;
 }
 
 /// Many replies can arrive between two eviction passes. At twice the memory limit, a long reply is
@@ -161,30 +164,30 @@ bool Clients::may_keep_reply(Client& client, u64 bytes) {
 }
 
 void Clients::resume_memory_blocked() {
-  if (memory_blocked_.empty() || has_memory_pressure()) return;
+  if (memory_blocked_clients_.empty() || has_memory_pressure()) return;
   // Serve the blocked clients before those whose replies have just freed the memory.
   std::erase_if(scheduled_clients_,
                 [&](u64 id) { return !clients_.contains(id) || clients_.at(id).memory_blocked; });
   std::vector<std::pair<u64, u64>> by_priority;
-  for (const u64 id : memory_blocked_) {
+  for (const u64 id : memory_blocked_clients_) {
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     found->second.memory_blocked = false;
-    found->second.scheduled = true;
+    found->second.is_scheduled = true;
     by_priority.emplace_back(found->second.memory_priority, id);
   }
   std::ranges::sort(by_priority);
-  memory_blocked_.clear();
-  for (const auto& [memory_priority, id] : by_priority) memory_blocked_.push_back(id);
-  scheduled_clients_.insert(scheduled_clients_.begin(), memory_blocked_.begin(),
-                            memory_blocked_.end());
-  memory_blocked_.clear();
+  memory_blocked_clients_.clear();
+  for (const auto& [memory_priority, id] : by_priority) memory_blocked_clients_.push_back(id);
+  scheduled_clients_.insert(scheduled_clients_.begin(), memory_blocked_clients_.begin(),
+                            memory_blocked_clients_.end());
+  memory_blocked_clients_.clear();
   priority_base_ += kPriorityAgingStep;
 }
 
 void Clients::enforce_memory_limit(Instant now) {
   const u64 max_bytes = config_.limits.client_bytes_max;
-  const u64 used_bytes = memory_.input + memory_.unsent_reply_bytes;
+  const u64 used_bytes = total_memory_.input + total_memory_.unsent_reply_bytes;
   if (exceeds_hard_memory_limit()) evict_largest(now, Duration{0}, buffered_bytes_of, max_bytes);
   if (used_bytes < max_bytes && !has_memory_pressure()) return;
   if (now >= next_eviction_at_) {
@@ -204,11 +207,11 @@ void Clients::enforce_memory_limit(Instant now) {
 void Clients::evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&),
                             u64 target_bytes) {
   std::vector<Client*> candidates;
-  u64 sum = 0;
+  u64 total_bytes = 0;
   for (auto& [id, client] : clients_) {
     if (!client.close_reason.empty()) continue;
     flush_before_slow_client_check(client, now);
-    sum += bytes_of(client);
+    total_bytes += bytes_of(client);
     const u64 fair_share = client.is_unauthenticated() ? 0 : target_bytes / clients_.size();
     if (bytes_of(client) <= fair_share || now - client.last_progress < timeout) continue;
     candidates.push_back(&client);
@@ -219,8 +222,8 @@ void Clients::evict_largest(Instant now, Duration timeout, u64 (*bytes_of)(const
     return a->session.id < b->session.id;
   });
   for (Client* client : candidates) {
-    if (sum <= target_bytes) return;
-    sum -= bytes_of(*client);
+    if (total_bytes <= target_bytes) return;
+    total_bytes -= bytes_of(*client);
     client->end(
         "total client memory is too high, and this client uses the most (client_memory_max)");
     schedule(*client);

@@ -46,18 +46,20 @@ bool should_send_reply(Session& session) {
 }  // namespace
 
 /// Whether the next request of `client` must wait for earlier requests or for memory.
-bool Clients::must_wait(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
+bool Clients::must_block_request(Client& client, const kv::CommandSpec& spec,
+                                 std::span<const Bytes> args) {
   const bool is_read = client.in_flight_kind == RequestKind::read;
-  if (client.in_flight > 0 && !kv::can_pipeline(client.session.last, is_read, spec)) return true;
+  if (client.in_flight > 0 && !kv::can_pipeline(client.session.last_command, is_read, spec))
+    return true;
   if ((spec.flags & kv::kHandledByServer) != 0 && spec.name != "exec") return false;
   return has_memory_pressure() && block_if_over_fair_share(client, spec, args);
 }
 
 void Clients::process_requests(Client& client, node::Now now) {
-  client.throttled = false;
-  while (!client.draining && client.close_reason.empty() && !client.awaits_login) {
-    client.throttled = !has_capacity(client);
-    if (client.throttled) return;
+  client.is_throttled = false;
+  while (!client.is_draining && client.close_reason.empty() && !client.awaits_login) {
+    client.is_throttled = !has_capacity(client);
+    if (client.is_throttled) return;
     if (!client.blocked && !next_request(client)) return;
     const auto args = client.parser.args(client.stream.input.unread());
     if (looks_like_http(args[0])) {
@@ -66,17 +68,17 @@ void Clients::process_requests(Client& client, node::Now now) {
     }
     handle_request(client, args, now);
     if (client.blocked) return;
-    client.memory_needed = 0;
+    client.memory_needed_bytes = 0;
     client.last_progress = now.monotonic;
     counters_.commands += 1;
     // Small requests cost little more than reading the clock, so check the time only occasionally.
     const bool skip_clock_check = client.in_flight % kRequestsPerClockCheck != 0 &&
                                   client.parser.consumed() < kSmallRequestBytes;
-    if (!client.draining) client.stream.input.consume(client.parser.consumed());
+    if (!client.is_draining) client.stream.input.consume(client.parser.consumed());
     if (args.size() > kParserRetainedArgsMax) client.parser = wire::RequestParser{};
-    client.throttled =
+    client.is_throttled =
         !skip_clock_check && !client.stream.input.empty() && monotonic_now() >= time_slice_end_;
-    if (client.throttled) return;
+    if (client.is_throttled) return;
   }
 }
 
@@ -93,7 +95,7 @@ void Clients::handle_request(Client& client, std::span<const Bytes> args, node::
     return queue_in_transaction(client, **spec, args);
   }
   if (const auto error = subscriber_mode_error(client.session, **spec)) return fail(client, *error);
-  client.blocked = must_wait(client, **spec, args);
+  client.blocked = must_block_request(client, **spec, args);
   if (!client.blocked) execute_next(client, **spec, args, now);
 }
 
@@ -105,21 +107,21 @@ bool Clients::next_request(Client& client) {
     case Status::request: return true;
     case Status::fault:
       fail(client, client.parser.fault());
-      client.draining = true;
+      client.is_draining = true;
       return false;
     case Status::need_more: break;
   }
   input.consume(client.parser.consumed());
   if (input.size() >= config_.limits.query_bytes_max) {
     fail(client, "ERR Protocol error: the request is larger than query_buffer_max");
-    client.draining = true;
+    client.is_draining = true;
   }
   return false;
 }
 
 void Clients::execute_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
                            node::Now now) {
-  client.session.last = spec.name;
+  client.session.last_command = spec.name;
   if ((spec.flags & kv::kHandledByServer) != 0) return execute_locally(client, spec, args, now);
   const bool is_read = (spec.flags & kv::kReadOnly) != 0;
   encode_and_submit(client, is_read ? RequestKind::read : RequestKind::write, args, now.monotonic);
@@ -127,16 +129,16 @@ void Clients::execute_next(Client& client, const kv::CommandSpec& spec, std::spa
 
 void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
                               std::span<const Bytes> args, node::Now now) {
-  const NodeStatus status = status_.status();
+  const NodeStatus status = status_source_.status();
   const ServerView view{.config = config_,
                         .users = secrets_.users,
                         .sentinel = sentinel_,
                         .node = status,
-                        .source = status_,
+                        .source = status_source_,
                         .sessions = sessions_,
                         .counters = counters_,
                         .now = now,
-                        .started = started_,
+                        .started = started_at_,
                         .run_id = run_id_};
   resp_.clear();
   ReplyMode& replies = client.session.replies;
@@ -148,7 +150,7 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
             .killed_sessions = {},
             .login_result = std::exchange(client.login_result, {})};
   // Like Redis, reject most commands while loading. Scripts use PING to wait for readiness.
-  if (status.loading && (spec.flags & kv::kLoading) == 0) {
+  if (status.loading && (spec.flags & kv::kAllowedWhileLoading) == 0) {
     reply_with_error(call, machine::kLoadingText);
   } else {
     execute(spec, call);
@@ -164,7 +166,7 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
   }
   if (client.session.awaited_replicas) {
     client.blocked = true;
-    client.draining = client.input_ended;
+    client.is_draining = client.input_ended;
     wait_command_clients_.insert(client.session.id);
     wait_command_poll_at_ = std::min(wait_command_poll_at_, now.monotonic + kPollInterval);
     return;
@@ -178,8 +180,8 @@ void Clients::execute_locally(Client& client, const kv::CommandSpec& spec,
     return submit(client, kind, call.core_command, suppress_reply, now.monotonic);
   }
   client.enqueue_local_reply(resp_, suppress_reply);
-  client.draining = client.draining || call.close_after_reply;
-  if (call.merge_requested) target_.step(node::Compact{});
+  client.is_draining = client.is_draining || call.close_after_reply;
+  if (call.merge_requested) input_sink_.step(node::Compact{});
   for (const u64 id : call.killed_sessions) {
     Client& other = clients_.find(id)->second;  // Each session has a client.
     other.end("closed by another client's CLIENT KILL");
@@ -201,7 +203,8 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool suppr
   if (kind == RequestKind::write) counters_.writes += 1;
   if (config_.close_without_leader) client.session.close_if_leaderless = true;
   if (client.in_flight == 0) client.longest_value_bytes = 0;
-  const ReplySizePrediction predicted = maybe_predict_reply_size(client.session.last, command);
+  const ReplySizePrediction predicted =
+      maybe_predict_reply_size(client.session.last_command, command);
   const RequestMemory request_memory{
       .request_bytes = request_bytes(command, client.longest_value_bytes),
       .reply_bytes = std::max(client.expected_reply_bytes(kind), predicted.reply_bytes),
@@ -211,21 +214,21 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool suppr
   const auto request =
       client.enqueue_request(suppress_reply, request_memory, predicted.last_reply_size, now);
   const u64 reserved = request_memory.request_bytes + request_memory.reply_bytes;
-  memory_.reserved += reserved;
+  total_memory_.reserved += reserved;
   client.accounted_memory.reserved += reserved;
-  memory_.predicted += request_memory.predicted_bytes;
+  total_memory_.predicted += request_memory.predicted_bytes;
   client.accounted_memory.predicted += request_memory.predicted_bytes;
   const bool more_requests_follow = client.stream.input.size() > client.parser.consumed() ||
                                     client.session.id != clients_being_served_.back();
-  target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},
-                                   .request = request,
-                                   .command = command,
-                                   .more_requests_follow = more_requests_follow});
+  input_sink_.step(node::ClientRequest{.client = node::ClientId{client.session.id},
+                                       .request = request,
+                                       .command = command,
+                                       .more_requests_follow = more_requests_follow});
 }
 
 void Clients::queue_in_transaction(Client& client, const kv::CommandSpec& spec,
                                    std::span<const Bytes> args) {
-  client.session.last = spec.name;
+  client.session.last_command = spec.name;
   const auto queued = client.session.transaction.queue(args);
   if (!queued) return fail(client, queued.error().text);
   resp_.clear();

@@ -27,13 +27,14 @@ constexpr std::string_view kHelloNeedsAuth =
     "<user> <pass> option can be used to authenticate the client and select the RESP protocol "
     "version at the same time";
 
-/// `words` is "[user] password". Returns false if the login failed or its check is still pending.
-bool log_in(Call& call, std::span<const Bytes> words) {
+/// `credentials` is "[user] password". Returns false if the login failed or its check is still
+/// pending.
+bool log_in(Call& call, std::span<const Bytes> credentials) {
   SharedUser user =
-      login_user_name(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
+      login_user_name(credentials) == kDefaultUser ? call.server.users.anonymous() : nullptr;
   if (!user && !call.server.config.users_file.empty()) {
     if (!call.login_result) {
-      call.login_arguments = words;
+      call.login_arguments = credentials;
       return false;
     }
     user = *call.login_result;

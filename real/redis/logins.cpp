@@ -17,7 +17,8 @@ void Logins::submit_login(u64 client, std::string_view host, std::string_view na
   // Truncate to one byte over the limit: this bounds memory, and overlong input still fails.
   const auto [queue, is_new] =
       queues_.try_emplace({std::string{host}, std::string{name.substr(0, kUserNameBytesMax + 1)}});
-  queue->second.waiting.push_back({client, std::string{password.substr(0, kPasswordBytesMax + 1)}});
+  queue->second.pending_attempts.push_back(
+      {client, std::string{password.substr(0, kPasswordBytesMax + 1)}});
   queue_by_client_.emplace(client, queue);
   if (is_new) new_queues_.push_back(queue);
 }
@@ -26,17 +27,18 @@ void Logins::forget(u64 client) {
   const auto client_entry = queue_by_client_.extract(client);
   if (!client_entry) return;
   const auto queue = client_entry.mapped();
-  std::erase_if(queue->second.waiting, [&](const Attempt& it) { return it.client == client; });
+  std::erase_if(queue->second.pending_attempts,
+                [&](const Attempt& it) { return it.client == client; });
   const auto is_same_queue = [&](const auto& entry) { return entry.second == queue; };
-  if (queue->second.waiting.empty() && std::erase_if(awaiting_hash_, is_same_queue) > 0) {
+  if (queue->second.pending_attempts.empty() && std::erase_if(awaiting_hash_, is_same_queue) > 0) {
     queues_.erase(queue);
   }
 }
 
 std::vector<Logins::LoginResult> Logins::poll_results(Instant now) {
   last_poll_ = now;
-  if (hash_job_ &&
-      hash_job_->accepted.wait_for(std::chrono::seconds{0}) == std::future_status::ready) {
+  if (hash_job_ && hash_job_->is_password_correct.wait_for(std::chrono::seconds{0}) ==
+                       std::future_status::ready) {
     HashJob finished_job = std::move(*hash_job_);
     hash_job_.reset();
     end_hash(std::move(finished_job), now);
@@ -67,18 +69,18 @@ void Logins::advance(Queues::iterator queue, Instant now) {
   const SharedUser user = users_.find(queue->first.second);
   const auto hash = user ? user->password : std::nullopt;
   const auto cached_digest = hash ? verified_digests_.find(*hash) : verified_digests_.end();
-  const bool needs_hash = hash && cached_digest == verified_digests_.end();
-  for (Queue& attempts = queue->second; !attempts.waiting.empty();
+  const bool needs_slow_hash = hash && cached_digest == verified_digests_.end();
+  for (Queue& attempts = queue->second; !attempts.pending_attempts.empty();
        complete_login(attempts.current_client, user)) {
-    if (needs_hash && hash_job_) {
+    if (needs_slow_hash && hash_job_) {
       awaiting_hash_.emplace(user->name, queue);
       return;
     }
-    attempts.current_client = attempts.waiting.front().client;
-    attempts.password = std::move(attempts.waiting.front().password);
-    attempts.waiting.pop_front();
+    attempts.current_client = attempts.pending_attempts.front().client;
+    attempts.password = std::move(attempts.pending_attempts.front().password);
+    attempts.pending_attempts.pop_front();
     const bool is_well_formed = is_valid_password(attempts.password);
-    if (needs_hash && is_well_formed) return begin_hash(queue, *hash, now);
+    if (needs_slow_hash && is_well_formed) return begin_hash(queue, *hash, now);
     if (!hash || !is_well_formed ||
         !constant_time_equal(hash->login_cache_digest(attempts.password), cached_digest->second)) {
       paused_queues_.emplace(now + kFailedLoginDelay, queue);
@@ -93,8 +95,9 @@ void Logins::begin_hash(Queues::iterator queue, const PasswordHash& hash, Instan
   const std::string& password = queue->second.password;
   const PasswordDigest digest = hash.login_cache_digest(password);
   try {
-    hash_job_ = HashJob{queue, hash, digest, now,
-                        std::async(std::launch::async, &PasswordHash::accepts, hash, password)};
+    hash_job_ =
+        HashJob{queue, hash, digest, now,
+                std::async(std::launch::async, &PasswordHash::matches_password, hash, password)};
   } catch (const std::system_error& error) {
     log(LogLevel::error, "cannot start a thread to check a password: {}", error.what());
     paused_queues_.emplace(now + kFailedLoginDelay, queue);
@@ -103,7 +106,7 @@ void Logins::begin_hash(Queues::iterator queue, const PasswordHash& hash, Instan
 
 void Logins::end_hash(HashJob job, Instant now) {
   const SharedUser user = users_.find(job.queue->first.second);
-  if (!job.accepted.get() || !user || user->password != job.hash) {
+  if (!job.is_password_correct.get() || !user || user->password != job.hash) {
     // Count the pause from the start of hashing, so that timing does not reveal which users exist.
     paused_queues_.emplace(job.started_at + kFailedLoginDelay, job.queue);
     return;
@@ -117,7 +120,7 @@ void Logins::end_hash(HashJob job, Instant now) {
 /// password counts as one guess.
 void Logins::reject_login(Queue& queue) {
   complete_login(queue.current_client, nullptr);
-  std::erase_if(queue.waiting, [&](const Attempt& attempt) {
+  std::erase_if(queue.pending_attempts, [&](const Attempt& attempt) {
     if (attempt.password != queue.password) return false;
     complete_login(attempt.client, nullptr);
     return true;

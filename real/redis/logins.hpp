@@ -46,7 +46,7 @@ class Logins {
     std::string password;
   };
   struct Queue {
-    std::deque<Attempt> waiting;
+    std::deque<Attempt> pending_attempts;
     u64 current_client = 0;  // the client whose password is being hashed, or was wrong
     std::string password;    // the password sent by `current_client`
   };
@@ -56,7 +56,7 @@ class Logins {
     PasswordHash hash;
     PasswordDigest digest;
     Instant started_at;
-    std::future<bool> accepted;
+    std::future<bool> is_password_correct;
   };
 
   void advance(Queues::iterator queue, Instant now);

@@ -14,7 +14,7 @@ std::optional<std::string> validate_member_addresses(Bytes command) {
     if (change.verb != MemberVerb::add && change.verb != MemberVerb::address) continue;
     const auto member = parse_addresses(change.member, as_text(change.address));
     if (!member) return "ERR invalid address: expected host:port or host:port@host:port";
-    if (!member->address.can_be_dialled()) {
+    if (!member->address.is_dialable()) {
       return "ERR the other members cannot connect to " + text_of(member->address);
     }
   }

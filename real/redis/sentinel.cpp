@@ -40,7 +40,7 @@ Address Sentinel::address_of(NodeId id) const {
   const auto member = std::ranges::find(members_, id, &Member::id);
   Address address = member != members_.end() ? member->clients : Address{};
   if (!address.is_set() && id == config_.options.self) address = own_addresses(config_).clients;
-  return address.can_be_dialled() ? address : Address{};
+  return address.is_dialable() ? address : Address{};
 }
 
 }  // namespace snowflk::real

@@ -10,7 +10,7 @@ namespace {
 std::vector<Address> other_sentinels(const ServerView& server) {
   std::vector<Address> others;
   for (const Member& member : server.node.members) {
-    if (member.id != server.config.options.self && member.clients.can_be_dialled()) {
+    if (member.id != server.config.options.self && member.clients.is_dialable()) {
       others.push_back(member.clients);
     }
   }

@@ -37,8 +37,8 @@ struct Session {
   std::string local_address;
   int fd = -1;
   Instant since;
-  Instant last_active;             // when the client last sent data
-  std::string_view last = "NULL";  // name of the client's last command
+  Instant last_active;                     // when the client last sent data
+  std::string_view last_command = "NULL";  // name of the client's last command
 
   SharedUser user;       // null until the client has logged in
   bool has_tls = false;  // the TLS handshake is complete

@@ -26,7 +26,7 @@ void execute_multi(Call& call) {
     return reply_with_error(call, "ERR MULTI calls can not be nested");
   }
   if (!supports_transactions(call)) {
-    transaction.is_refused = transaction.has_error = true;
+    transaction.multi_was_rejected = transaction.has_error = true;
     return reply_with_error(call, fmt::format("{}: all commands up to EXEC or DISCARD are refused",
                                               kNoTransactionsText));
   }

@@ -14,7 +14,7 @@ class InProcessClient {
   /// Called after every step, including those that this client triggers. Must not step the node.
   virtual void after_step(const node::Node& node, const node::Effects& effects) = 0;
   /// Called at the end of each event loop iteration.
-  virtual void process_pending(const node::Node& node, NodeInputSink& target, Instant now) = 0;
+  virtual void process_pending(const node::Node& node, NodeInputSink& input_sink, Instant now) = 0;
   /// When `process_pending` must next be called.
   [[nodiscard]] virtual Instant deadline() const = 0;
   /// Delays this client's requests until `end`, as is done for new connections.

@@ -63,16 +63,16 @@ std::string waiting_phase_warning(const node::Node& node) {
   }
   const std::vector<NodeId> missing = directories.missing();
   if (missing.empty()) return {};
-  std::string note = "bootstrap needs all members to exchange directory ids: waiting for " +
-                     node::text_of(missing);
-  if (directories.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
+  std::string warning = "bootstrap needs all members to exchange directory ids: waiting for " +
+                        node::text_of(missing);
+  if (directories.as_of() != LogIndex{}) warning += ". All must be restored from the same backup";
   for (const NodeId member : missing) {
     const u16 version = node.versions().of(member);
     if (version == 0 || version >= node.options().version) continue;
-    return note + ". Member " + std::to_string(member.value) +
+    return warning + ". Member " + std::to_string(member.value) +
            " runs an older version, which cannot bootstrap a cluster with this node";
   }
-  return note;
+  return warning;
 }
 
 }  // namespace
@@ -91,17 +91,18 @@ std::string membership_warning(const node::Node& node) {
            std::to_string(rejecting_member.value) +
            " expects it to have another data directory. It may have been replaced";
   }
-  std::vector<NodeId> refused;
+  std::vector<NodeId> excluded_members;
   for (const NodeId member : node.members().ids()) {
-    if (member != node.options().self && directories.refuses(member)) refused.push_back(member);
+    if (member != node.options().self && directories.refuses(member))
+      excluded_members.push_back(member);
   }
-  if (!refused.empty()) {
-    return node::text_of(refused) + (refused.size() == 1 ? " does" : " do") +
+  if (!excluded_members.empty()) {
+    return node::text_of(excluded_members) + (excluded_members.size() == 1 ? " does" : " do") +
            " not count toward a quorum: the cluster expects another data directory. The disk may "
            "have been lost, or rolled back to an older copy (see snowflk member replace)";
   }
-  const std::string note = protocol_version_warning(node);
-  return note.empty() ? type_version_warning(node) : note;
+  const std::string warning = protocol_version_warning(node);
+  return warning.empty() ? type_version_warning(node) : warning;
 }
 
 std::string divergence_warning(const node::Node& node) {

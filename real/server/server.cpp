@@ -30,7 +30,7 @@ bool bootstraps_single_node(const node::Options& options) {
 /// Whether the node itself has removed `file`. A read in flight then fails harmlessly, and the node
 /// retries at the data's new location.
 bool has_removed_file(const node::Node& node, bitcask::FileId file) {
-  if (node.raft() == nullptr || !bitcask::is_numbered(file.kind)) return false;
+  if (node.raft() == nullptr || !bitcask::uses_shared_file_numbers(file.kind)) return false;
   const bitcask::Manifest& manifest = node.store().manifest();
   const auto has_number = [&](const bitcask::ManifestFile& it) { return it.number == file.number; };
   return std::ranges::none_of(manifest.merged, has_number) &&
@@ -56,14 +56,14 @@ Result<std::unique_ptr<Server>> Server::start(Config config, ServerEnvironment e
   std::unique_ptr<Server> server{
       new Server{std::move(config), std::move(environment), std::move(*poller)}};
   if (auto opened = server->open_all(); !opened) {
-    server->undo_start();
+    server->undo_failed_start();
     return std::unexpected{opened.error()};
   }
   return server;
 }
 
 /// Loads the secrets, and opens the data directory and the ports. The TYPE file is written last,
-/// because undo_start() cannot remove it.
+/// because undo_failed_start() cannot remove it.
 Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
   if (auto added = poller_.add(environment_.control, {.source = Source::control}); !added) {
@@ -105,7 +105,7 @@ Result<void> Server::open_ports() {
   return {};
 }
 
-void Server::undo_start() {
+void Server::undo_failed_start() {
   environment_.step_observer.reset();  // The journal file may be in the data directory.
   if (directory_) directory_->undo_open();
 }
@@ -123,7 +123,7 @@ node::Halt Server::run() {
     const auto marker_write_result = directory_->mark_refused();
     if (!marker_write_result) log(LogLevel::error, "{}", marker_write_result.error().text);
   }
-  if (failed && !links_open_) undo_start();
+  if (failed && !links_open_) undo_failed_start();
   return halt;
 }
 
@@ -147,7 +147,7 @@ void Server::boot() {
 void Server::open_links_after_recovery() {
   if (links_open_ || driver_->halt_effect || node_.phase() == node::Phase::booting) return;
   links_open_ = true;
-  next_housekeeping_ = now_.monotonic;
+  next_housekeeping_at_ = now_.monotonic;
   log(LogLevel::info, "serves clients at {} and peers at {}",
       config_.listen_clients.is_set() ? clients_->listen_addresses_text() : "no port",
       links_->listen_addresses_text());
@@ -190,19 +190,20 @@ void Server::log_refusing_reason() {
 
 /// Logs the membership warning whenever it changes.
 void Server::log_membership() {
-  std::string note = membership_warning(node_);
-  if (note == logged_membership_warning_ || driver_->halt_effect) return;
-  log(LogLevel::warn, "{}", note.empty() ? "all members are participating" : note);
-  logged_membership_warning_ = std::move(note);
+  std::string warning_text = membership_warning(node_);
+  if (warning_text == logged_membership_warning_ || driver_->halt_effect) return;
+  log(LogLevel::warn, "{}", warning_text.empty() ? "all members are participating" : warning_text);
+  logged_membership_warning_ = std::move(warning_text);
 }
 
 /// Logs the state divergence warning whenever it changes.
 void Server::log_divergence() {
-  std::string note = divergence_warning(node_);
-  if (note == logged_divergence_warning_) return;
-  if (!note.empty()) log(LogLevel::error, "{}", note);
-  if (note.empty()) log(LogLevel::warn, "state divergence resolved: all responding members agree");
-  logged_divergence_warning_ = std::move(note);
+  std::string warning_text = divergence_warning(node_);
+  if (warning_text == logged_divergence_warning_) return;
+  if (!warning_text.empty()) log(LogLevel::error, "{}", warning_text);
+  if (warning_text.empty())
+    log(LogLevel::warn, "state divergence resolved: all responding members agree");
+  logged_divergence_warning_ = std::move(warning_text);
 }
 
 /// Logs that the leader has given up its lease for the rest of its term (docs/adr/0020).
@@ -221,9 +222,10 @@ void Server::log_lease_loss() {
 /// Warns once if the Raft log's timestamps are ahead of this node's clock.
 void Server::warn_if_log_time_ahead() {
   if (warned_log_time_ahead_) return;
-  const std::string note = log_time_warning(node_.replica().records().expiries().time(), now_.wall);
-  warned_log_time_ahead_ = !note.empty();
-  if (warned_log_time_ahead_) log(LogLevel::warn, "{}", note);
+  const std::string warning_text =
+      log_time_warning(node_.replica().records().expiries().time(), now_.wall);
+  warned_log_time_ahead_ = !warning_text.empty();
+  if (warned_log_time_ahead_) log(LogLevel::warn, "{}", warning_text);
 }
 
 void Server::run_iteration() {
@@ -231,7 +233,7 @@ void Server::run_iteration() {
       poller_.wait(has_pending_work_ ? Duration{0} : next_wakeup() - monotonic_now());
   now_ = real::now();
   const Instant begun = now_.monotonic;
-  if (next_housekeeping_ <= now_.monotonic) {
+  if (next_housekeeping_at_ <= now_.monotonic) {
     check_directory_exists();
     retry_join();
     release_free_memory();
@@ -249,8 +251,8 @@ void Server::run_iteration() {
 }
 
 Instant Server::next_wakeup() const {
-  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), next_housekeeping_,
-                   monitor_ ? monitor_->deadline() : kNever,
+  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(),
+                   next_housekeeping_at_, monitor_ ? monitor_->deadline() : kNever,
                    environment_.in_process_client != nullptr
                        ? environment_.in_process_client->deadline()
                        : kNever});
@@ -324,7 +326,7 @@ void Server::step(const node::Input& input) {
   node_.step(now_, input, effects_);
   if (environment_.step_observer) environment_.step_observer->after_step(node_, effects_);
   if (const auto type_updated = type_file_updater_.update(node_, *directory_); !type_updated) {
-    return halt_for_disk(type_updated.error().text);
+    return halt_on_disk_failure(type_updated.error().text);
   }
   links_->set_type_version(type_file_updater_.version());
   node::perform(effects_, *driver_);
@@ -376,9 +378,10 @@ void Server::on_disk() {
   for (const auto& result : disk_results_) {
     std::visit(Overloaded{[&](const node::DiskDone& done) { step(done); },
                           [&](const FailedOperation& it) {
-                            const bool full = it.refused.error == bitcask::DiskError::no_space;
+                            const bool is_disk_full =
+                                it.refused.error == bitcask::DiskError::no_space;
                             step_after_failure(it.refused, it.failure,
-                                               full && it.is_free_space_probe);
+                                               is_disk_full && it.is_free_space_probe);
                           },
                           [&](const ReadResult& read) { on_read(read); }},
                result);
@@ -388,7 +391,7 @@ void Server::on_disk() {
 void Server::on_read(const ReadResult& read) {
   if (read.bytes) return step(node::ReadDone{.id = read.id, .bytes = Bytes{*read.bytes}});
   const Failure& failure = read.bytes.error();
-  if (!is_unreadable(failure.error)) return halt_for_disk(failure.text);
+  if (!is_unreadable(failure.error)) return halt_on_disk_failure(failure.text);
   step_after_failure(
       node::ReadDone{.id = read.id, .bytes = std::unexpected{bitcask::DiskError::io}}, failure,
       failure.error == ENOENT && has_removed_file(node_, read.file));
@@ -411,9 +414,9 @@ void Server::step_after_failure(const node::Input& input, const Failure& failure
 /// Checks that the data directory still exists. Open descriptors keep working after an unlink, so a
 /// node that only reads would not notice otherwise.
 void Server::check_directory_exists() {
-  next_housekeeping_ = now_.monotonic + kHousekeepingInterval;
+  next_housekeeping_at_ = now_.monotonic + kHousekeepingInterval;
   if (!directory_->lacks_metadata()) return;
-  halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
+  halt_on_disk_failure("the directory " + config_.data_dir + " was removed or emptied");
 }
 
 /// Repeats the join query: its target may have been down at startup, or the members may have
@@ -439,14 +442,14 @@ void Server::release_free_memory() {
   constexpr u64 kMallocTrimKeydirEntriesMin = 10'000;
   const bitcask::Records& records = node_.replica().records();
   if (node_.is_snapshotting()) return;
-  const u64 rows = records.keydir().size() + records.changes();
-  peak_keydir_entries_ = std::max(peak_keydir_entries_, rows);
-  if (4 * rows + kMallocTrimKeydirEntriesMin > peak_keydir_entries_) return;
-  peak_keydir_entries_ = rows;
+  const u64 entry_count = records.keydir().size() + records.changes();
+  peak_keydir_entries_ = std::max(peak_keydir_entries_, entry_count);
+  if (4 * entry_count + kMallocTrimKeydirEntriesMin > peak_keydir_entries_) return;
+  peak_keydir_entries_ = entry_count;
   ::malloc_trim(0);
 }
 
-void Server::halt_for_disk(std::string reason) {
+void Server::halt_on_disk_failure(std::string reason) {
   if (driver_->halt_effect) return;
   driver_->halt_effect =
       node::Halt{.kind = node::HaltKind::disk_failed, .reason = std::move(reason)};

@@ -77,7 +77,7 @@ class Server final : private NodeInputSink, public StatusSource {
 
   Result<void> open_all();
   Result<void> open_ports();
-  void undo_start();
+  void undo_failed_start();
   void boot();
   void open_links_after_recovery();
   void pause_clients(Duration span);
@@ -95,7 +95,7 @@ class Server final : private NodeInputSink, public StatusSource {
   void check_directory_exists();
   void retry_join();
   void release_free_memory();
-  void halt_for_disk(std::string reason);
+  void halt_on_disk_failure(std::string reason);
   void finish_iteration();
   [[nodiscard]] Instant next_wakeup() const;
 
@@ -121,13 +121,13 @@ class Server final : private NodeInputSink, public StatusSource {
   u64 peak_keydir_entries_ = 0;    // peak keydir entries and pending changes since malloc_trim()
   /// The last input was a client request with `more_requests_follow` set.
   bool more_requests_follow_ = false;
-  bool links_open_ = false;             // the directory was checked, and links are open
-  Instant next_housekeeping_ = kNever;  // time of the next periodic housekeeping
+  bool links_open_ = false;                // the directory was checked, and links are open
+  Instant next_housekeeping_at_ = kNever;  // time of the next periodic housekeeping
   /// Keyed by errno, so that one cause does not hide another.
   std::map<int, LogRateLimiter> disk_error_limiters_;
   TypeFileUpdater type_file_updater_;
   NodeId reserved_node_id_;  // the last node id offered to a joining node
-  Instant reserved_until_ = kLongAgo;
+  Instant reserved_until_ = kDistantPast;
   /// The warnings last logged, so that only changes are logged.
   std::string logged_membership_warning_;
   std::string logged_divergence_warning_;

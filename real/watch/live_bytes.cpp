@@ -15,7 +15,7 @@ void LiveBytesScanner::continue_scan(const node::Node& node) {
   if (next_keydir_table_ == 0) {
     const std::pair current_position{node.applied_index(), manifest.generation};
     if (std::exchange(scan_start_position_, current_position) == current_position) return;
-    next_file_ = node.store().next_number();
+    first_new_file_number_ = node.store().next_number();
   }
   const auto count = [&](Bytes /*key*/, u64 slot) {
     if (!bitcask::Records::is_on_disk(slot)) {
@@ -40,12 +40,13 @@ void LiveBytesScanner::finish(const bitcask::Manifest& manifest) {
     usage_.dead += bytes - std::min(bytes, live_bytes_by_file_[file]);
   };
   for (const auto& row : manifest.segments) {
-    if (row.compacted && !row.is_obsolete_segment && row.segment < next_file_) {
+    if (row.compacted && !row.is_obsolete_segment && row.segment < first_new_file_number_) {
       add_dead_bytes(row.segment, row.bytes);
     }
   }
   for (const auto& file : manifest.merged) {
-    if (file.number < next_file_) add_dead_bytes(file.number | bitcask::kMergedBit, file.bytes);
+    if (file.number < first_new_file_number_)
+      add_dead_bytes(file.number | bitcask::kMergedBit, file.bytes);
   }
   live_bytes_by_file_.clear();
   next_keydir_table_ = 0;

@@ -24,7 +24,7 @@ class LiveBytesScanner {
 
   /// The applied index and the manifest generation when the scan started.
   std::pair<LogIndex, u64> scan_start_position_{};
-  u64 next_file_ = 0;  // files numbered from here were created during the scan
+  u64 first_new_file_number_ = 0;  // files numbered from here were created during the scan
   std::size_t next_keydir_table_ = 0;
   std::map<u64, u64> live_bytes_by_file_;  // live bytes by file number
   DiskSpaceUsage usage_;

@@ -26,17 +26,17 @@ void ReadProbe::poll(const node::Node& node, Links& links, Instant now) {
     *this = {};
     return;
   }
-  started_ = std::min(started_, now);
-  if (!read_index_) read_index_ = leader_commit(*raft, links, started_);
+  started_at_ = std::min(started_at_, now);
+  if (!read_index_) read_index_ = leader_commit(*raft, links, started_at_);
   const bool is_within_timeout =
-      now - started_ < std::max(node.options().request_timeout, kProbeTimeoutMin);
+      now - started_at_ < std::max(node.options().request_timeout, kProbeTimeoutMin);
   // A leader's commit index is current only once it includes an entry of its term.
   const bool is_complete =
       read_index_ && node.applied_index() >= *read_index_ &&
       raft->log().contains(node.applied_index(), raft->hard_state().current_term);
   is_passing_ = is_within_timeout && (is_passing_ || is_complete);
   if (is_complete) {
-    started_ = now;
+    started_at_ = now;
     read_index_.reset();
   }
   if (!read_index_) links.request_report(raft->leader());

@@ -20,7 +20,7 @@ class ReadProbe {
   [[nodiscard]] bool is_passing() const { return is_passing_; }
 
  private:
-  Instant started_ = kNever;
+  Instant started_at_ = kNever;
   std::optional<LogIndex> read_index_;
   bool is_passing_ = false;
 };

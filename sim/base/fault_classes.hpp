@@ -377,7 +377,7 @@ constexpr std::string_view name_of(FaultClass kind) {
       if (field.member == row_of(kind).every) name = field.name;
     }
   };
-  with_fields<FaultOptions>([&](const auto&... field) { (match_field(field), ...); });
+  apply_to_fields<FaultOptions>([&](const auto&... field) { (match_field(field), ...); });
   return name.substr(0, name.size() - kSuffix.size());
 }
 static_assert(name_of(FaultClass::process_crash) == "process_crash");

@@ -72,10 +72,11 @@ bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
   if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
   // The receiver will reject a frame with an outdated protocol version before Raft sees it.
   if (wire::frame_protocol_version(original_frame) < receiver.versions().needed()) return false;
-  const bool awaits_handshake = receiver.options().always_sends_handshake &&
-                                receiver.directories().announced_id_of(from) == 0 &&
-                                std::min(wire::frame_protocol_version(original_frame).value_or(0),
-                                         receiver.options().version) >= wire::Directories::kSince;
+  const bool awaits_handshake =
+      receiver.options().always_sends_handshake &&
+      receiver.directories().announced_id_of(from) == 0 &&
+      std::min(wire::frame_protocol_version(original_frame).value_or(0),
+               receiver.options().version) >= wire::Directories::kMinProtocolVersion;
   // The receiver ignores Raft messages until the handshake completes.
   if (awaits_handshake && expected_rejection(kind)) return false;
   // A node that is out of space ignores new entries, so it would not detect the conflict.

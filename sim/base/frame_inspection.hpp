@@ -65,16 +65,17 @@ inline std::optional<raft::RequestVote> peek_vote_request(Bytes frame) {
 class EntryTerms {
  public:
   explicit EntryTerms(Bytes frame)
-      : rows_(frame.size() < kRowsOffset ? Bytes{} : frame.subspan(kRowsOffset)) {}
+      : entry_headers_(frame.size() < kEntryHeadersOffset ? Bytes{}
+                                                          : frame.subspan(kEntryHeadersOffset)) {}
   [[nodiscard]] Term operator[](u32 i) const {
-    SNOWFLK_ASSERT((i + 1ULL) * wire::kEntryRowBytes <= rows_.size());
-    return trace::loaded<Term>(rows_.data() + i * wire::kEntryRowBytes);
+    SNOWFLK_ASSERT((i + 1ULL) * wire::kEntryRowBytes <= entry_headers_.size());
+    return trace::loaded<Term>(entry_headers_.data() + i * wire::kEntryRowBytes);
   }
 
  private:
-  static constexpr std::size_t kRowsOffset =
+  static constexpr std::size_t kEntryHeadersOffset =
       wire::kFrameHeaderBytes + trace::kEncodedSize<raft::AppendEntries>;
-  Bytes rows_;
+  Bytes entry_headers_;
 };
 
 }  // namespace snowflk::sim

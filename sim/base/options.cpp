@@ -50,17 +50,17 @@ std::optional<std::string> validate_disk_options(const DiskOptions& disk) {
 
 // Even a fault without effect costs CPU time, so intervals must be at least a millisecond.
 std::optional<std::string> validate_fault_options(const FaultOptions& faults) {
-  bool negative = false;
+  bool has_negative_duration = false;
   std::string_view too_frequent_option;
   for_each_field(faults, [&]<class Member>(std::string_view field, const Member& member) {
     if constexpr (std::is_same_v<Member, Duration>) {
-      negative |= member < Duration{0};
+      has_negative_duration |= member < Duration{0};
       if (field.ends_with("_every_ns") && member != Duration{0} && member < milliseconds(1)) {
         too_frequent_option = field.substr(0, field.rfind('_'));
       }
     }
   });
-  if (negative) return "a duration in the fault options is negative";
+  if (has_negative_duration) return "a duration in the fault options is negative";
   if (!too_frequent_option.empty()) {
     return std::string{too_frequent_option} + " is less than a millisecond";
   }
@@ -215,9 +215,9 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes exceeds the number of nodes";
   if (auto error = options.system->unsupported_option(options)) return error;
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (options.faults.*row.every == Duration{0} || options.system->supports(row.kind)) continue;
-    return "the system under test does not support the fault " + std::string{name_of(row.kind)};
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    if (options.faults.*spec.every == Duration{0} || options.system->supports(spec.kind)) continue;
+    return "the system under test does not support the fault " + std::string{name_of(spec.kind)};
   }
   if (auto error = validate_network_options(options.network)) return error;
   if (auto error = validate_disk_options(options.disk)) return error;

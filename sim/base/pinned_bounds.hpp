@@ -58,7 +58,7 @@ inline constexpr PinnedNodeLimit kPinnedNodeLimits[] = {
 };
 
 constexpr void apply_pinned_node_limits(NodeBounds& bounds) {
-  for (const PinnedNodeLimit& row : kPinnedNodeLimits) bounds.*row.member = row.default_value;
+  for (const PinnedNodeLimit& limit : kPinnedNodeLimits) bounds.*limit.member = limit.default_value;
 }
 
 inline constexpr NodeBounds kDefaultNodeLimits = [] {

@@ -12,22 +12,23 @@ Violation violation_of(ViolatedProperty property, std::string message, std::stri
 }
 
 std::string_view paper_rule_of(std::string_view property) {
-  const PropertySpec* const row = find_property(property);
-  return row == nullptr ? "" : row->waivable.paper_rule;
+  const PropertySpec* const spec = find_property(property);
+  return spec == nullptr ? "" : spec->waivable.paper_rule;
 }
 
 bool can_be_waived(std::string_view property) {
-  const PropertySpec* const row = find_property(property);
-  return row != nullptr && row->waivable.rank != 0;
+  const PropertySpec* const spec = find_property(property);
+  return spec != nullptr && spec->waivable.rank != 0;
 }
 
 std::string waivable_properties() {
-  auto rows = kCoverageTrackedProperties;
-  std::ranges::sort(
-      rows, {}, [](const PropertySpec* row) { return std::pair{row->waivable.rank, row->name}; });
+  auto specs = kCoverageTrackedProperties;
+  std::ranges::sort(specs, {}, [](const PropertySpec* spec) {
+    return std::pair{spec->waivable.rank, spec->name};
+  });
   std::string names;
-  for (const PropertySpec* row : rows) {
-    if (row->waivable.rank != 0) names.append(names.empty() ? "" : ", ") += row->name;
+  for (const PropertySpec* spec : specs) {
+    if (spec->waivable.rank != 0) names.append(names.empty() ? "" : ", ") += spec->name;
   }
   return names;
 }

@@ -30,7 +30,7 @@ enum class PropertyFamily : u8 {
   any,
   raft,
   core_raft,
-  light_raft,
+  in_memory_raft,
   full,
   user_code,
   user_raft,
@@ -38,7 +38,7 @@ enum class PropertyFamily : u8 {
 };
 
 /// The section of the reference manual that lists a property.
-enum class PropertyGroup : u8 { raft, light_nodes, storage, clients, after_faults, simulator };
+enum class PropertyGroup : u8 { raft, in_memory_nodes, storage, clients, after_faults, simulator };
 inline constexpr auto kPropertyGroupTitles =
     std::to_array<std::string_view>({"Raft", "In-memory nodes", "Storage and state", "Clients",
                                      "After the faults", "Scenarios and the simulator"});
@@ -223,29 +223,29 @@ inline constexpr auto kProperties = [] {
     {"leader_has_room", PropertyGroup::raft, "liveness",
      "A leader steps down if it has no disk space for another entry.",
      {PropertyFamily::full, 10, with::full_disks}},
-    {"stable_leader", PropertyGroup::light_nodes, "liveness",
+    {"stable_leader", PropertyGroup::in_memory_nodes, "liveness",
      "Once faults have stopped and the cluster has converged, the leader does not change for four "
      "election timeouts. The check is skipped if a message or sync from the fault phase is still "
      "in flight, or if a node is permanently unable to receive messages.",
-     {PropertyFamily::light_raft, 10, with::any, skip_reason_mask(other_faults)},
+     {PropertyFamily::in_memory_raft, 10, with::any, skip_reason_mask(other_faults)},
      {6, "Figure 2, Followers and Leaders (section 5.2): a leader sends heartbeats, and each "
          "one resets the election timer"}},
-    {"message_storm", PropertyGroup::light_nodes, "liveness",
+    {"message_storm", PropertyGroup::in_memory_nodes, "liveness",
      "At most 100,000 messages are in flight at once. This is checked for a user's nodes.",
      {PropertyFamily::user_code, 10}, {22}},
-    {"terms_rise", PropertyGroup::light_nodes, "safety",
+    {"terms_rise", PropertyGroup::in_memory_nodes, "safety",
      "A running node's current term never decreases, and neither do the terms of successive "
      "entries in its log. This is checked for a user's Raft.",
      {PropertyFamily::user_raft, 10},
      {5, "Figure 2, currentTerm (section 5.1): terms never decrease"}},
-    {"interface", PropertyGroup::light_nodes, "safety",
+    {"interface", PropertyGroup::in_memory_nodes, "safety",
      "A user's node calls the simulator's API with valid arguments and, if it is a Raft, reports a "
      "consistent status and log entries that are empty or hold a complete command.",
      {PropertyFamily::user_code, 10}, {19}},
-    {"no_exception", PropertyGroup::light_nodes, "safety",
+    {"no_exception", PropertyGroup::in_memory_nodes, "safety",
      "A user's node throws no exception.",
      {PropertyFamily::user_code, 10}, {20}},
-    {"agreement", PropertyGroup::light_nodes, "safety",
+    {"agreement", PropertyGroup::in_memory_nodes, "safety",
      "All nodes of a user's store that call `agree` with the same name pass the same value.",
      {PropertyFamily::user_store, 10}, {17}},
     {"keydir_matches_map", PropertyGroup::storage, "safety",
@@ -491,18 +491,18 @@ inline constexpr auto kProperties = [] {
 inline constexpr auto kCoverageTrackedProperties = [] {
   std::array<const PropertySpec*,
              std::ranges::count_if(kProperties, &PropertySpec::is_coverage_tracked)>
-      rows{};
+      specs{};
   std::size_t count = 0;
-  for (const PropertySpec& row : kProperties) {
-    if (row.is_coverage_tracked()) rows[count++] = &row;
+  for (const PropertySpec& spec : kProperties) {
+    if (spec.is_coverage_tracked()) specs[count++] = &spec;
   }
-  return rows;
+  return specs;
 }();
 
 /// Returns null if no property has this name.
 constexpr const PropertySpec* find_property(std::string_view name) {
-  for (const PropertySpec& row : kProperties) {
-    if (row.name == name) return &row;
+  for (const PropertySpec& spec : kProperties) {
+    if (spec.name == name) return &spec;
   }
   return nullptr;
 }

@@ -100,7 +100,8 @@ void for_each_event(const StepView& view, Handlers... handlers) {
 template <class T>
 const T* get_event_if(const node::Event& event) {
   const T* found = nullptr;
-  const Overloaded visit{[&](const T& wanted) { found = &wanted; }, [](const auto&) {}};
+  const Overloaded visit{[&](const T& matching_event) { found = &matching_event; },
+                         [](const auto&) {}};
   visit_inline(event, [&](const auto& module) { visit_inline(module, visit); });
   return found;
 }

@@ -107,7 +107,7 @@ class Checks : public Polymorphic {
  private:
   [[gnu::cold]] void record_violation(Violation&& violation);
 
-  SpinningNode spinning_node_;
+  SpinningNodeChecker spinning_node_;
   CheckedProperties checked_properties_;
   Scope scope_;
   Violation first_waived_;

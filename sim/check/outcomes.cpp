@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
+constexpr auto kSkipReasonInfos = std::to_array<SkipReasonInfo>({
     {SkipReason::no_case, "Nothing in the run exercised the property."},
     {SkipReason::no_feature,
      "The run did not enable the feature or fault that the property covers."},
@@ -41,7 +41,7 @@ constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
      "The linearizability search reached its limit, so the history can only be checked against the "
      "committed log."},
 });
-static_assert(kSkipReasonRows.size() == static_cast<std::size_t>(SkipReason::search_limit) + 1);
+static_assert(kSkipReasonInfos.size() == static_cast<std::size_t>(SkipReason::search_limit) + 1);
 
 bool is_property_applicable(const PropertySpec::CoverageRequirement& property,
                             const WorldOptions& options) {
@@ -55,7 +55,7 @@ constexpr std::string_view kViolatedOutcome = "broken";
 
 }  // namespace
 
-std::span<const SkipReasonRow> skip_reason_rows() { return kSkipReasonRows; }
+std::span<const SkipReasonInfo> skip_reason_infos() { return kSkipReasonInfos; }
 
 Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
                      std::string_view violated_property) {
@@ -102,12 +102,12 @@ std::string OutcomeCounts::table() const {
   std::string text =
       "property                   runs checked share floor outcomes other than held\n";
   for (std::size_t property_index = 0; property_index < counts_.size(); ++property_index) {
-    const Row property_row = row(property_index);
-    if (property_row.runs == 0) continue;
-    text +=
-        fmt::format("{:<24}{:>7}{:>8}{:>5}%{:>5}%{}\n", property_row.property, property_row.runs,
-                    property_row.checked_runs, property_row.checked_runs * 100 / property_row.runs,
-                    property_row.min_checked_percent, property_row.other_outcomes);
+    const Row property_totals = row(property_index);
+    if (property_totals.runs == 0) continue;
+    text += fmt::format("{:<24}{:>7}{:>8}{:>5}%{:>5}%{}\n", property_totals.property,
+                        property_totals.runs, property_totals.checked_runs,
+                        property_totals.checked_runs * 100 / property_totals.runs,
+                        property_totals.min_checked_percent, property_totals.other_outcomes);
   }
   return text;
 }
@@ -116,10 +116,10 @@ std::string OutcomeCounts::summary() const {
   u64 checked_count = 0;
   std::vector<std::string_view> never_checked;
   for (std::size_t property_index = 0; property_index < counts_.size(); ++property_index) {
-    const Row property_row = row(property_index);
-    checked_count += property_row.checked_runs != 0 ? 1 : 0;
-    if (property_row.runs != 0 && property_row.checked_runs == 0) {
-      never_checked.push_back(property_row.property);
+    const Row property_totals = row(property_index);
+    checked_count += property_totals.checked_runs != 0 ? 1 : 0;
+    if (property_totals.runs != 0 && property_totals.checked_runs == 0) {
+      never_checked.push_back(property_totals.property);
     }
   }
   constexpr std::size_t kListedPropertiesMax = 3;

@@ -20,11 +20,11 @@ using Outcomes = std::array<std::string_view, kCoverageTrackedProperties.size()>
 Outcomes outcomes_of(const CheckedProperties& checked, const WorldOptions& options,
                      std::string_view violated_property);
 
-struct SkipReasonRow {
+struct SkipReasonInfo {
   SkipReason skip_reason;
   std::string_view meaning;
 };
-std::span<const SkipReasonRow> skip_reason_rows();
+std::span<const SkipReasonInfo> skip_reason_infos();
 
 class OutcomeCounts {
  public:

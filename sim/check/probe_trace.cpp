@@ -7,7 +7,7 @@ namespace snowflk::sim {
 
 void ProbeTrace::begin_stage(const World& copy, std::string_view action) {
   if (has_ended_) return;
-  stages_ += 1;
+  stage_count_ += 1;
   if (observer() == nullptr) return;
   observer_->probe_action(copy,
                           "the run continues on a copy, where a probe " + std::string{action});

@@ -34,16 +34,16 @@ class ProbeTrace {
   void begin_stage(const World& copy, std::string_view action);
   /// Stops tracing. For a probe that keeps running after it has failed.
   void end() { has_ended_ = true; }
-  [[nodiscard]] u32 stages() const { return stages_; }
+  [[nodiscard]] u32 stages() const { return stage_count_; }
   /// Null unless the current stage is shown.
   [[nodiscard]] ProbeObserver* observer() const {
-    return stages_ == shown_stage_ && !has_ended_ ? observer_ : nullptr;
+    return stage_count_ == shown_stage_ && !has_ended_ ? observer_ : nullptr;
   }
 
  private:
   ProbeObserver* observer_ = nullptr;
   u32 shown_stage_ = 0;
-  u32 stages_ = 0;
+  u32 stage_count_ = 0;
   bool has_ended_ = false;
 };
 

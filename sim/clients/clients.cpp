@@ -168,7 +168,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
   const u32 number = static_cast<u32>(client_id);
   Client& client = client_of(number);
   if (client.pipeline_remaining == 0 && !client.outstanding.empty()) return std::nullopt;
-  bool is_final = false;
+  bool is_final_read = false;
   if (client.pipeline_remaining > 0) {
     if (!draw_pipelined_command(client, number, user_state)) {
       client.pipeline_remaining = 0;
@@ -180,9 +180,10 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
     operations_left_ -= 1;
     workload_.draw(number, client.commands, client.values, words_, user_state);
     if (uses_session(number)) {
-      const bool in_session = !is_read(*service_, words_[0]) ||
-                              (words_[0] == "GET" && chance_ppm(client.values, options_.edge_ppm));
-      if (in_session && can_be_sent(*service_, words_)) {
+      const bool wraps_in_session =
+          !is_read(*service_, words_[0]) ||
+          (words_[0] == "GET" && chance_ppm(client.values, options_.edge_ppm));
+      if (wraps_in_session && can_be_sent(*service_, words_)) {
         client.session.wrap(words_);
       }
     } else if (options_.pipeline > 1) {
@@ -191,7 +192,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
     }
     maybe_switch_node(client, number, schedule, event);
   } else if (has_final_read()) {
-    is_final = true;
+    is_final_read = true;
     next_final_read_ = workload_.draw_final_read(next_final_read_, words_, user_state);
     maybe_switch_node(client, number, schedule, event);
   } else {
@@ -200,7 +201,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
   word_views_.assign(words_.begin(), words_.end());
   const OperationId operation = send(number, word_views_, schedule, event);
   const Connection& connection = connection_of(client.connection);
-  if (is_final && !connection.is_closed_at_node) {
+  if (is_final_read && !connection.is_closed_at_node) {
     issued_final_reads_.push_back({.operation = operation, .node = connection.node});
   }
   if (client.pipeline_remaining > 0) {

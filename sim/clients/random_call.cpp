@@ -22,7 +22,7 @@ bool needs_newer_protocol(const kv::CommandSpec& spec) {
 }
 
 std::vector<CommandSyntax> command_syntaxes_for(CommandSet command_set) {
-  std::vector<CommandSyntax> calls;
+  std::vector<CommandSyntax> syntaxes;
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
     const bool is_admin = (spec.flags & kv::kAdmin) != 0;
     if (kv::find_op(spec.op) == nullptr || is_admin != (command_set == CommandSet::admin)) continue;
@@ -30,11 +30,12 @@ std::vector<CommandSyntax> command_syntaxes_for(CommandSet command_set) {
         (command_set == CommandSet::client && needs_newer_protocol(spec))) {
       continue;
     }
-    const bool has_older_form = command_set == CommandSet::client && spec.name == "set";
-    calls.push_back(
-        {spec.name, kv::arguments_of(has_older_form ? kOriginalSetSynopsis : spec.synopsis)});
+    const bool uses_original_set_syntax = command_set == CommandSet::client && spec.name == "set";
+    syntaxes.push_back(
+        {spec.name,
+         kv::parse_synopsis(uses_original_set_syntax ? kOriginalSetSynopsis : spec.synopsis)});
   }
-  return calls;
+  return syntaxes;
 }
 
 /// Appends the arguments for one element of a command's syntax summary.
@@ -58,14 +59,14 @@ void draw_command_from_syntax(Prng& prng, u64 repeats_max,
   static const std::array kSyntaxesByCommandSet{command_syntaxes_for(CommandSet::admin),
                                                 command_syntaxes_for(CommandSet::client),
                                                 command_syntaxes_for(CommandSet::keyspace)};
-  const std::vector<CommandSyntax>& calls =
+  const std::vector<CommandSyntax>& syntaxes =
       kSyntaxesByCommandSet[static_cast<std::size_t>(command_set)];
   const bool uses_biased_choice = command_bias_seed != 0 && prng.chance({1, 2});
   const u64 roll = uses_biased_choice ? mix64(u64{command_bias_seed} * 4 + prng.below(4))
-                                      : prng.below(calls.size());
-  const CommandSyntax& call = calls[roll % calls.size()];
-  words.assign(1, std::string{call.name});
-  for (const kv::Argument& argument : call.arguments) {
+                                      : prng.below(syntaxes.size());
+  const CommandSyntax& syntax = syntaxes[roll % syntaxes.size()];
+  words.assign(1, std::string{syntax.name});
+  for (const kv::Argument& argument : syntax.arguments) {
     if (argument.optional && prng.chance({1, 2})) continue;
     u64 times = 1;
     if (argument.multiple) times += prng.chance({1, 32}) ? prng.below(repeats_max) : prng.below(3);

@@ -13,7 +13,7 @@ constexpr u32 kFailuresMax = 4;
 void Session::wrap(std::vector<std::string>& words) {
   if (failures_ == kFailuresMax) {
     failures_ = 0;
-    previous_call_ = std::exchange(call_, {});
+    previous_call_ = std::exchange(current_session_call_, {});
     if (id_.empty()) return;
   }
   if (id_.empty()) {
@@ -25,12 +25,12 @@ void Session::wrap(std::vector<std::string>& words) {
     words = std::exchange(queued_command_, {});
     return;
   }
-  if (call_.empty()) {
+  if (current_session_call_.empty()) {
     sequence_ += 1;
-    call_ = {"SNOWFLK.CALL", id_, std::to_string(sequence_)};
-    call_.insert(call_.end(), words.begin(), words.end());
+    current_session_call_ = {"SNOWFLK.CALL", id_, std::to_string(sequence_)};
+    current_session_call_.insert(current_session_call_.end(), words.begin(), words.end());
   }
-  words = call_;
+  words = current_session_call_;
   last_request_kind_ = SentRequestKind::call;
 }
 
@@ -46,7 +46,7 @@ void Session::ended(Outcome outcome, std::string_view reply, Prng& prng) {
     *this = {};
   } else if (!prng.chance({1, 4})) {  // One time in four, retry as if the reply were lost.
     if (prng.chance({1, 8})) queued_command_ = previous_call_;
-    previous_call_ = std::exchange(call_, {});
+    previous_call_ = std::exchange(current_session_call_, {});
   }
 }
 

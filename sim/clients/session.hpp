@@ -27,12 +27,12 @@ class Session {
 
   std::string id_;  // empty if no session is open
   u64 sequence_ = 0;
-  std::vector<std::string> call_;  // the call being retried, if any
+  std::vector<std::string> current_session_call_;  // the call being retried, if any
   std::vector<std::string> previous_call_;
   std::vector<std::string> queued_command_;  // sent next: a delayed duplicate, or a CLOSE
   u32 failures_ = 0;                         // consecutive failed attempts
   SentRequestKind last_request_kind_ = SentRequestKind::other;
-  SNOWFLK_STATE(id_, sequence_, call_, previous_call_, queued_command_, failures_,
+  SNOWFLK_STATE(id_, sequence_, current_session_call_, previous_call_, queued_command_, failures_,
                 last_request_kind_);
 };
 

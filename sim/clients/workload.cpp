@@ -38,7 +38,7 @@ std::vector<u64> size_thresholds_of(const NodeSettings& node) {
   for (const BoundRow& row : kBoundRows) {
     if (row.field.name.contains("bytes")) thresholds.push_back(node.*row.field.member);
   }
-  std::erase_if(thresholds, [](u64 edge) { return edge > kThresholdMax; });
+  std::erase_if(thresholds, [](u64 threshold) { return threshold > kThresholdMax; });
   return thresholds;
 }
 

@@ -79,22 +79,23 @@ void Workload::draw_single_keyspace_command(u32 client, Prng& prng,
 }
 
 void Workload::draw_keyspace_request(u32 client, Prng& prng, std::vector<std::string>& words) {
-  const bool watches = !watch_conditions_[client].empty();
-  const bool reads = options_.exec_ro_ppm != 0 && prng.chance({options_.exec_ro_ppm, 1'000'000});
-  if (!reads && !prng.chance({1, watches ? 2U : 10U})) {
+  const bool has_watched_keys = !watch_conditions_[client].empty();
+  const bool is_read_only =
+      options_.exec_ro_ppm != 0 && prng.chance({options_.exec_ro_ppm, 1'000'000});
+  if (!is_read_only && !prng.chance({1, has_watched_keys ? 2U : 10U})) {
     if (!prng.chance({1, 10})) return draw_single_keyspace_command(client, prng, words);
     words = {"snowflk.watch", keys_[random_key(prng)]};
     return;
   }
-  words = reads ? std::vector<std::string>{} : std::exchange(watch_conditions_[client], {});
-  words.insert(words.begin(), reads ? "snowflk.exec_ro" : "snowflk.exec");
-  std::vector<std::string> part;
-  for (u64 left = 1 + prng.below(reads ? 12 : 5); left > 0; --left) {
-    prng.chance({1, 2}) ? draw_single_keyspace_command(client, prng, part)
-                        : draw_basic_command(client, prng, prng, part);
+  words = is_read_only ? std::vector<std::string>{} : std::exchange(watch_conditions_[client], {});
+  words.insert(words.begin(), is_read_only ? "snowflk.exec_ro" : "snowflk.exec");
+  std::vector<std::string> subcommand;
+  for (u64 left = 1 + prng.below(is_read_only ? 12 : 5); left > 0; --left) {
+    prng.chance({1, 2}) ? draw_single_keyspace_command(client, prng, subcommand)
+                        : draw_basic_command(client, prng, prng, subcommand);
     const std::size_t before = words.size();
-    words.push_back(std::to_string(part.size()));
-    words.insert(words.end(), part.begin(), part.end());
+    words.push_back(std::to_string(subcommand.size()));
+    words.insert(words.end(), subcommand.begin(), subcommand.end());
     if (!is_encodable(words)) words.resize(before);
   }
 }

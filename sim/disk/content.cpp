@@ -202,7 +202,7 @@ std::vector<u32> Content::dirty_pages_in_order() const {
   return pages;
 }
 
-u64 Content::choices() const {
+u64 Content::unsynced_change_count() const {
   u64 count = size_ != durable_size_ ? 1 : 0;
   for (const u32 number : dirty_pages_) {
     count += std::bitset<kSectorsPerPage>{changed_sectors(pages_[number])}.count();

@@ -47,9 +47,10 @@ class Content {
   void discard_unsynced();
   /// The number of independent keep-or-lose decisions in a power loss: one per modified dirty
   /// sector, in offset order, plus one for the file length if it changed.
-  [[nodiscard]] u64 choices() const;
-  /// Simulates a power loss with a given outcome: the n-th change counted by choices() survives if
-  /// survival_bits[n] is '1'. Returns the unused suffix of `survival_bits`.
+  [[nodiscard]] u64 unsynced_change_count() const;
+  /// Simulates a power loss with a given outcome: the n-th change counted by
+  /// unsynced_change_count() survives if survival_bits[n] is '1'. Returns the unused suffix of
+  /// `survival_bits`.
   std::string_view lose_power(std::string_view survival_bits);
   /// Flips one bit of the platter at `offset`, and of the cache unless the sector is dirty or
   /// stale. REQUIRES: offset < size(), bit < 8.
@@ -62,7 +63,9 @@ class Content {
   /// of the file to them.
   void save_previous_version();
   /// The pages at the last save_previous_version(); empty if there was none.
-  [[nodiscard]] const std::vector<PageBytes>& previous() const { return previous_version_pages_; }
+  [[nodiscard]] const std::vector<PageBytes>& previous_version_pages() const {
+    return previous_version_pages_;
+  }
   /// The byte offset of the n-th durable page. REQUIRES: n < durable_pages().
   [[nodiscard]] u64 durable_page(u64 n) const;
   [[nodiscard]] u64 durable_pages() const;

@@ -71,12 +71,13 @@ struct DiskCounters {
   u64 sector_fault_reads = 0;      // reads that hit any sector fault
   u64 lost_files = 0;              // files lost since the last `undo_transient_faults()`
   u64 wipes = 0;
-  u64 ignored_syncs = 0;  // syncs that reported success and made nothing durable
-  u64 choices = 0;        // unsynced changes at the last power loss with a scripted outcome
+  u64 ignored_syncs = 0;          // syncs that reported success and made nothing durable
+  u64 unsynced_change_count = 0;  // unsynced changes at the last power loss with a scripted outcome
   SNOWFLK_STATE(bytes_written, largest_write, writes, syncs, reads, write_errors, sync_errors,
                 scripted_errors, read_errors, short_writes, short_reads, writebacks, no_space,
                 sectors_at_risk, bits_flipped, damaged_ranges, garbage, sector_faults_injected,
-                bad_sector_reads, sector_fault_reads, lost_files, wipes, ignored_syncs, choices);
+                bad_sector_reads, sector_fault_reads, lost_files, wipes, ignored_syncs,
+                unsynced_change_count);
 };
 
 class Disk {
@@ -132,9 +133,9 @@ class Disk {
   [[nodiscard]] u8 in_flight_at_crash() const { return lanes_in_flight_at_crash_; }
   /// The number of independent keep-or-lose decisions in a power loss now: one per unsynced
   /// directory change, in order, followed by those of each file (Content::choices).
-  [[nodiscard]] u64 choices() const;
-  /// Sets the outcome of the next crash with Unsynced::chosen: the n-th change counted by choices()
-  /// survives if kept[n] is '1'.
+  [[nodiscard]] u64 unsynced_change_count() const;
+  /// Sets the outcome of the next crash with Unsynced::chosen: the n-th change counted by
+  /// unsynced_change_count() survives if kept[n] is '1'.
   void set_crash_outcome(std::string_view kept) { chosen_crash_outcome_ = kept; }
   [[nodiscard]] const std::string& chosen() const { return chosen_crash_outcome_; }
   /// Lists the directory in FileId order, as a driver does at startup.
@@ -213,7 +214,7 @@ class Disk {
   /// operations.
   void hold(bitcask::Lane lane, bool held, Schedule& schedule, u32 incarnation);
   /// The next operation of a held lane. Null if there is none or it is already in flight.
-  [[nodiscard]] const DiskTask* waiting(bitcask::Lane lane) const;
+  [[nodiscard]] const DiskTask* next_held_operation(bitcask::Lane lane) const;
   /// Makes the next event complete waiting(lane), or fail it with `error`. REQUIRES: waiting(lane).
   void finish_held_operation(bitcask::Lane lane, std::optional<bitcask::DiskError> error,
                              Schedule& schedule, u32 incarnation);
@@ -263,7 +264,7 @@ class Disk {
                                                u64 offset, bitcask::FileId other_file,
                                                u64 other_offset);
   /// Replays a recorded sector fault on this disk. Returns false if its page does not exist.
-  bool replay_sector_fault(const SectorFaultInjected& scripted);
+  bool replay_sector_fault(const SectorFaultInjected& recorded_fault);
   bool lose_file(bitcask::FileId file);
 
   /// Creates a durable file instantly. Used to preload a node's directory.

@@ -27,7 +27,7 @@ void Disk::crash(CrashKind kind, Unsynced unsynced) {
 
 // Each unsynced directory change survives or is lost independently of the others.
 void Disk::lose_power(Unsynced unsynced) {
-  if (unsynced == Unsynced::chosen) counters_.choices = choices();
+  if (unsynced == Unsynced::chosen) counters_.unsynced_change_count = unsynced_change_count();
   std::string_view chosen = chosen_crash_outcome_;
   const auto is_kept = [&] {
     switch (unsynced) {
@@ -72,9 +72,9 @@ void Disk::lose_power(Unsynced unsynced) {
   }
 }
 
-u64 Disk::choices() const {
+u64 Disk::unsynced_change_count() const {
   u64 count = unsynced_directory_changes_.size();
-  for (const auto& [number, inode] : inodes_) count += inode.content->choices();
+  for (const auto& [number, inode] : inodes_) count += inode.content->unsynced_change_count();
   return count;
 }
 

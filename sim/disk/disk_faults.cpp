@@ -61,14 +61,14 @@ void Disk::record_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 o
 // damage to deleted files.
 std::vector<DiskDamage> Disk::damages() const {
   std::vector<DiskDamage> found;
-  for (const DamageRecord& damaged : damage_records_) {
-    if (damaged.inode == 0) {
-      found.push_back(damaged.damage);
+  for (const DamageRecord& damage_record : damage_records_) {
+    if (damage_record.inode == 0) {
+      found.push_back(damage_record.damage);
       continue;
     }
     for (const auto& [name, inode] : cached_directory_) {
-      if (inode != damaged.inode) continue;
-      found.push_back(damaged.damage);
+      if (inode != damage_record.inode) continue;
+      found.push_back(damage_record.damage);
       found.back().file = name;
     }
   }
@@ -251,18 +251,18 @@ std::optional<SectorFaultInjected> Disk::misdirect(SectorFaultKind kind, bitcask
                              .other_offset = other_offset};
 }
 
-bool Disk::replay_sector_fault(const SectorFaultInjected& scripted) {
-  switch (scripted.kind) {
+bool Disk::replay_sector_fault(const SectorFaultInjected& recorded_fault) {
+  switch (recorded_fault.kind) {
     case SectorFaultKind::bad_sector:
     case SectorFaultKind::stale_read:
-      return inject_sector_fault_at(scripted.kind, scripted.file, scripted.offset, scripted.sectors,
-                                    scripted.once)
+      return inject_sector_fault_at(recorded_fault.kind, recorded_fault.file, recorded_fault.offset,
+                                    recorded_fault.sectors, recorded_fault.once)
           .has_value();
     case SectorFaultKind::misdirected_read:
     case SectorFaultKind::misdirected_write: break;
   }
-  return misdirect(scripted.kind, scripted.file, scripted.offset, scripted.other,
-                   scripted.other_offset)
+  return misdirect(recorded_fault.kind, recorded_fault.file, recorded_fault.offset,
+                   recorded_fault.other, recorded_fault.other_offset)
       .has_value();
 }
 
@@ -349,8 +349,8 @@ bool Disk::undo_transient_faults() {
   }
   restorable_files_.clear();
   counters_.sector_faults_injected = counters_.lost_files = 0;
-  std::erase_if(damage_records_, [](const DamageRecord& damaged) {
-    return is_transient_damage(damaged.damage.kind);
+  std::erase_if(damage_records_, [](const DamageRecord& damage_record) {
+    return is_transient_damage(damage_record.damage.kind);
   });
   return any_undone;
 }

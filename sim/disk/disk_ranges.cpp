@@ -32,16 +32,17 @@ std::optional<RangeDamaged> Disk::draw_range_to_damage(Prng& prng) const {
   // Files are preallocated, so the range begins in the part that was written.
   const Content& content = content_of(file);
   const u64 pages = content.durable_pages();
-  const u64 used = pages == 0 ? size : std::min(size, content.durable_page(pages - 1) + kPageBytes);
+  const u64 written_bytes =
+      pages == 0 ? size : std::min(size, content.durable_page(pages - 1) + kPageBytes);
   constexpr u64 kAlignments[] = {1, kSectorBytes, kPageBytes, kPageBytes};
   constexpr RangeFault kFaults[] = {RangeFault::zeroed, RangeFault::zeroed, RangeFault::stale,
                                     RangeFault::truncated};
   const u64 alignment = kAlignments[prng.below(std::size(kAlignments))];
   RangeDamaged range{.fault = kFaults[prng.below(std::size(kFaults))], .file = file};
-  range.offset = prng.below(used) / alignment * alignment;
+  range.offset = prng.below(written_bytes) / alignment * alignment;
   if (range.fault == RangeFault::truncated || prng.chance({1, 2})) return range;
-  const u64 longest = size >> prng.below(static_cast<u64>(64 - std::countl_zero(size)));
-  range.bytes = bitcask::align_up(1 + prng.below(longest), alignment);
+  const u64 max_length = size >> prng.below(static_cast<u64>(64 - std::countl_zero(size)));
+  range.bytes = bitcask::align_up(1 + prng.below(max_length), alignment);
   return range;
 }
 
@@ -81,12 +82,13 @@ std::vector<std::byte> Disk::stale_bytes(bitcask::FileId file) const {
   const Content& content = *inodes_.at(name->second).content;
   std::vector<std::byte> bytes(bitcask::align_up(content.size(), kPageBytes));
   if (name != cached_directory_.begin() && std::prev(name)->first.kind == file.kind &&
-      bitcask::is_numbered(file.kind)) {
+      bitcask::uses_shared_file_numbers(file.kind)) {
     peek(std::prev(name)->first, 0, bytes);
   }
-  for (std::size_t page = 0; page < content.previous().size() && page * kPageBytes < bytes.size();
-       ++page) {
-    content.previous()[page].read(0, MutableBytes{bytes}.subspan(page * kPageBytes, kPageBytes));
+  for (std::size_t page = 0;
+       page < content.previous_version_pages().size() && page * kPageBytes < bytes.size(); ++page) {
+    content.previous_version_pages()[page].read(
+        0, MutableBytes{bytes}.subspan(page * kPageBytes, kPageBytes));
   }
   return bytes;
 }

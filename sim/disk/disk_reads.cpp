@@ -111,7 +111,7 @@ void Disk::hold(Lane lane, bool held, Schedule& schedule, u32 incarnation) {
 
 void Disk::finish_held_operation(Lane lane, std::optional<DiskError> error, Schedule& schedule,
                                  u32 incarnation) {
-  SNOWFLK_ASSERT(waiting(lane) != nullptr);
+  SNOWFLK_ASSERT(next_held_operation(lane) != nullptr);
   LaneState& state = lane_of(lane);
   state.completed_by_script = true;
   state.scripted_error = error;
@@ -147,7 +147,7 @@ bool Disk::finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64
   return true;
 }
 
-const DiskTask* Disk::waiting(Lane lane) const {
+const DiskTask* Disk::next_held_operation(Lane lane) const {
   const LaneState& state = lanes_[static_cast<unsigned>(lane)];
   return state.held && !state.executing && !state.queue.empty() ? &state.queue.front() : nullptr;
 }

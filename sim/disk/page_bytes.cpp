@@ -15,12 +15,12 @@ constexpr unsigned kWordsPerSector = kSectorBytes / kWordBytes;
 static_assert(kWordsPerSector == 64);  // so that a sector's bitmap fits in a u64
 
 u64 nonzero_word_mask(const std::byte* sector) {
-  u64 map = 0;
+  u64 bitmap = 0;
 #pragma GCC unroll 8
   for (unsigned word = kWordsPerSector; word > 0; --word) {
-    map = 2 * map + u64{load_le64(sector + (word - 1) * kWordBytes) != 0};
+    bitmap = 2 * bitmap + u64{load_le64(sector + (word - 1) * kWordBytes) != 0};
   }
-  return map;
+  return bitmap;
 }
 
 bool is_zero_sector(const std::byte* sector) {
@@ -30,20 +30,20 @@ bool is_zero_sector(const std::byte* sector) {
 
 /// Expands the packed words at `packed_words` into `sector`. Returns a pointer past the words
 /// consumed.
-const std::byte* scatter_words(u64 map, const std::byte* packed_words, std::byte* sector) {
-  if (map == UINT64_MAX) {
+const std::byte* scatter_words(u64 bitmap, const std::byte* packed_words, std::byte* sector) {
+  if (bitmap == UINT64_MAX) {
     std::memcpy(sector, packed_words, kSectorBytes);
     return packed_words + kSectorBytes;
   }
-  for (; map != 0; map &= map - 1) {
-    std::memcpy(sector + static_cast<u64>(std::countr_zero(map)) * kWordBytes, packed_words,
+  for (; bitmap != 0; bitmap &= bitmap - 1) {
+    std::memcpy(sector + static_cast<u64>(std::countr_zero(bitmap)) * kWordBytes, packed_words,
                 kWordBytes);
     packed_words += kWordBytes;
   }
   return packed_words;
 }
 
-u64 count(u64 map) { return static_cast<u64>(std::popcount(map)); }
+u64 stored_word_count(u64 bitmap) { return static_cast<u64>(std::popcount(bitmap)); }
 
 }  // namespace
 
@@ -53,24 +53,25 @@ bool PageBytes::WordBitmap::all() const {
 
 PageBytes::PageBytes(Bytes bytes) {
   SNOWFLK_ASSERT(bytes.size() == kPageBytes);
-  WordBitmap map;
+  WordBitmap bitmap;
   u64 words = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     const std::byte* at = bytes.data() + sector * kSectorBytes;
     if (is_zero_sector(at)) continue;
-    map.by_sector[sector] = nonzero_word_mask(at);
-    words += count(map.by_sector[sector]);
+    bitmap.by_sector[sector] = nonzero_word_mask(at);
+    words += stored_word_count(bitmap.by_sector[sector]);
   }
-  const auto packed = std::make_shared_for_overwrite<std::byte[]>(sizeof map + words * kWordBytes);
-  std::memcpy(packed.get(), &map, sizeof map);
-  std::byte* to = packed.get() + sizeof map;
+  const auto packed =
+      std::make_shared_for_overwrite<std::byte[]>(sizeof bitmap + words * kWordBytes);
+  std::memcpy(packed.get(), &bitmap, sizeof bitmap);
+  std::byte* to = packed.get() + sizeof bitmap;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     const std::byte* at = bytes.data() + sector * kSectorBytes;
-    if (map.by_sector[sector] == UINT64_MAX) {
+    if (bitmap.by_sector[sector] == UINT64_MAX) {
       to = std::copy_n(at, kSectorBytes, to);
       continue;
     }
-    for (u64 left = map.by_sector[sector]; left != 0; left &= left - 1) {
+    for (u64 left = bitmap.by_sector[sector]; left != 0; left &= left - 1) {
       const auto word = static_cast<unsigned>(std::countr_zero(left));
       std::memcpy(to, at + word * kWordBytes, kWordBytes);
       to += kWordBytes;
@@ -79,23 +80,23 @@ PageBytes::PageBytes(Bytes bytes) {
   words_ = packed;
 }
 
-PageBytes::WordBitmap PageBytes::map() const {
-  WordBitmap map;
-  if (words_ != nullptr) std::memcpy(&map, words_.get(), sizeof map);
-  return map;
+PageBytes::WordBitmap PageBytes::bitmap() const {
+  WordBitmap bitmap;
+  if (words_ != nullptr) std::memcpy(&bitmap, words_.get(), sizeof bitmap);
+  return bitmap;
 }
 
 void PageBytes::unpack(u64 at, MutableBytes out) const {
   SNOWFLK_ASSERT(at + out.size() <= kPageBytes);
   if (never_written() || out.empty()) return;
-  const WordBitmap stored = map();
+  const WordBitmap stored = bitmap();
   const std::byte* from = words_.get() + sizeof stored;
   const u64 end = at + out.size();
   for (unsigned sector = 0; sector * kSectorBytes < end; ++sector) {
     const u64 sector_start = sector * kSectorBytes;
     const u64 words = stored.by_sector[sector];
     if (sector_start + kSectorBytes <= at) {
-      from += count(words) * kWordBytes;
+      from += stored_word_count(words) * kWordBytes;
     } else if (sector_start >= at && sector_start + kSectorBytes <= end) {
       from = scatter_words(words, from, out.data() + (sector_start - at));
     } else {
@@ -122,7 +123,7 @@ u64 PageBytes::hash(u64 key) const {
 
 // Copy-on-write: all modifications of a page must go through here.
 std::byte* PageBytes::open() {
-  const bool is_open = words_ != nullptr && words_.use_count() == 1 && map().all();
+  const bool is_open = words_ != nullptr && words_.use_count() == 1 && bitmap().all();
   if (!is_open) {
     const auto opened =
         std::make_shared_for_overwrite<std::byte[]>(sizeof(WordBitmap) + kPageBytes);
@@ -135,7 +136,7 @@ std::byte* PageBytes::open() {
 }
 
 void PageBytes::pack() {
-  if (never_written() || !map().all()) return;
+  if (never_written() || !bitmap().all()) return;
   *this = PageBytes{Bytes{words_.get() + sizeof(WordBitmap), kPageBytes}};
 }
 

@@ -51,7 +51,7 @@ class PageBytes {
     u64 by_sector[kSectorsPerPage] = {};
     [[nodiscard]] bool all() const;
   };
-  [[nodiscard]] WordBitmap map() const;
+  [[nodiscard]] WordBitmap bitmap() const;
 
   // The bitmap, followed by the stored words in order.
   std::shared_ptr<const std::byte[]> words_;

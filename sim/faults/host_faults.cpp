@@ -6,7 +6,7 @@ namespace {
 
 template <CrashKind kKind>
 bool crash_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& host = target_of(world, fault, record);
+  Host& host = target_host_of(world, fault, record);
   if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kKind};
   crash_and_restart(world, host, kKind, record);
@@ -41,7 +41,7 @@ bool crash_loop(World& world, const Fault& fault, StepRecord& record) {
   const bool loses_power = chance_ppm(prng, power_failure_ppm);
   const CrashKind drawn = loses_power ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power_failure_ppm != 0 ? drawn : fault.crash;
-  Host& host = target_of(world, fault, record);
+  Host& host = target_host_of(world, fault, record);
   if (!host.running || !world.system().may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
@@ -70,7 +70,7 @@ bool arm_crash_trigger(World& world, const Fault& fault, StepRecord& /*record*/)
 }
 
 bool pause_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& host = target_of(world, fault, record);
+  Host& host = target_host_of(world, fault, record);
   if (!host.running || host.paused) return false;
   host.paused = true;
   record.what = NodePaused{};
@@ -84,7 +84,7 @@ bool pause_node(World& world, const Fault& fault, StepRecord& record) {
 
 bool change_drift(World& world, const Fault& fault, StepRecord& record) {
   if (!world.options().clock.may_be_inaccurate(fault.node)) return false;
-  target_of(world, fault, record).set_drift(fault.ppm, world.schedule());
+  target_host_of(world, fault, record).set_drift(fault.ppm, world.schedule());
   record.what = DriftChanged{.ppm = fault.ppm};
   return true;
 }
@@ -101,13 +101,13 @@ bool jump_clock(World& world, const Fault& fault, StepRecord& record) {
       jump.by = Duration{-large_clock_jump.value};
     }
   }
-  target_of(world, jump, record).jump_clock(jump.by, world.schedule());
+  target_host_of(world, jump, record).jump_clock(jump.by, world.schedule());
   record.what = ClockJumped{.by = jump.by};
   return true;
 }
 
 bool stall_disk(World& world, const Fault& fault, StepRecord& record) {
-  target_of(world, fault, record).stall_disk(world.now() + fault.length, world.schedule());
+  target_host_of(world, fault, record).stall_disk(world.now() + fault.length, world.schedule());
   record.what = DiskStalled{};
   world.ongoing().add({.fault = fault}, fault.length, world.event_context());
   return true;

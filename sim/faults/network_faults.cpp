@@ -83,7 +83,7 @@ bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
 }
 
 bool cut_off_clients(World& world, const Fault& fault, StepRecord& record) {
-  Host& at = target_of(world, fault, record);
+  Host& at = target_host_of(world, fault, record);
   if (at.clients_partitioned) return false;
   at.cut_clients(true, world.schedule());
   record.what = ClientPartition{};
@@ -92,7 +92,7 @@ bool cut_off_clients(World& world, const Fault& fault, StepRecord& record) {
 }
 
 void end_client_partition(World& world, const Fault& fault, StepRecord& record) {
-  target_of(world, fault, record).cut_clients(false, world.schedule());
+  target_host_of(world, fault, record).cut_clients(false, world.schedule());
   record.what = ClientPartition{.over = true};
 }
 

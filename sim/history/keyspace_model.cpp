@@ -185,8 +185,8 @@ class KeyspaceCall {
       rest.remove_prefix(std::min(rest.size(), line.size() + 2));
       return line;
     };
-    const std::array head{take_line(), take_line(), take_line(), take_line()};
-    const std::string_view cursor = head[2].empty() ? "0" : head[2];
+    const std::array header_lines{take_line(), take_line(), take_line(), take_line()};
+    const std::string_view cursor = header_lines[2].empty() ? "0" : header_lines[2];
     std::vector<std::string> returned_keys;
     for (const std::string& key : found) {
       std::string item;

@@ -26,10 +26,11 @@ bool writes_few_values(Verb verb) {
 
 /// Minimizes a counterexample by relaxing operations: a relaxed operation may or may not take
 /// effect, and its reply is ignored. Those that cannot be relaxed form the counterexample.
-class Explainer {
+class CounterexampleMinimizer {
  public:
-  Explainer(const LinearProblem& problem, LinearSearch& search, std::span<const u32> op_indexes,
-            std::span<const Participation> participations, u64 steps_max)
+  CounterexampleMinimizer(const LinearProblem& problem, LinearSearch& search,
+                          std::span<const u32> op_indexes,
+                          std::span<const Participation> participations, u64 steps_max)
       : problem_(problem),
         search_(search),
         subhistory_{.op_indexes = {op_indexes.begin(), op_indexes.end()},
@@ -38,10 +39,10 @@ class Explainer {
         steps_per_attempt_(steps_max / kStepBudgetShares + kStepsPerOperation * op_indexes.size()) {
   }
 
-  Explanation run(u64 blocked_at) {
-    relax_distant_operations(blocked_at);
+  Explanation run(u64 blocked_at_event) {
+    relax_distant_operations(blocked_at_event);
     relax_all_operations(Participation::optional);
-    subhistory_ = shortest_failing_prefix(blocked_at);
+    subhistory_ = shortest_failing_prefix(blocked_at_event);
     std::vector<u32> essential_ops = relax_all_operations(Participation::required);
     if (starting_set_op_) essential_ops.insert(essential_ops.begin(), *starting_set_op_);
     Explanation explanation{.operations = {}, .steps = steps_};
@@ -83,15 +84,15 @@ class Explainer {
     return subset;
   }
 
-  /// Returns the shortest non-linearizable prefix. It may end after `blocked_at`, because the
+  /// Returns the shortest non-linearizable prefix. It may end after `blocked_at_event`, because the
   /// search also checks the replies of operations that have not returned yet. It usually ends soon
   /// after, so this uses an exponential search.
-  Subhistory shortest_failing_prefix(u64 blocked_at) {
+  Subhistory shortest_failing_prefix(u64 blocked_at_event) {
     std::vector<u64> returns;
     for (u32 op_index = 0; op_index < subhistory_.op_indexes.size(); ++op_index) {
       const u64 returned = operation(op_index).returned;
       if (subhistory_.participations[op_index] == Participation::required &&
-          returned >= blocked_at) {
+          returned >= blocked_at_event) {
         returns.push_back(returned);
       }
     }
@@ -124,8 +125,8 @@ class Explainer {
         essential_ops.push_back(op_index);
       }
     }
-    for (std::size_t chunk = essential_ops.size(); chunk > 0; chunk /= 2) {
-      relax_operations(essential_ops, chunk);
+    for (std::size_t chunk_size = essential_ops.size(); chunk_size > 0; chunk_size /= 2) {
+      relax_operations(essential_ops, chunk_size);
     }
     return essential_ops;
   }
@@ -157,9 +158,9 @@ class Explainer {
   /// Relaxes all operations except those near the return at which the search got stuck, where the
   /// counterexample usually lies. This avoids searching the whole history, which may exceed the
   /// budget of one attempt.
-  void relax_distant_operations(u64 blocked_at) {
-    const u64 blocked_invocation = invocation_of(blocked_at);
-    const std::vector<u32> required = required_by_distance(blocked_invocation, blocked_at);
+  void relax_distant_operations(u64 blocked_at_event) {
+    const u64 blocked_invocation = invocation_of(blocked_at_event);
+    const std::vector<u32> required = required_by_distance(blocked_invocation, blocked_at_event);
     for (u64 nearby = kNearbyCountFactor; nearby < required.size(); nearby *= kNearbyCountFactor) {
       std::vector<Participation> with_optional_ops_kept = subhistory_.participations;
       for (const u32 op_index : std::span{required}.subspan(nearby)) {
@@ -219,17 +220,17 @@ class Explainer {
     return true;
   }
 
-  void relax_operations(std::vector<u32>& essential_ops, std::size_t chunk) {
+  void relax_operations(std::vector<u32>& essential_ops, std::size_t chunk_size) {
     std::vector<u32> still_needed;
-    for (std::size_t begin = 0; begin < essential_ops.size(); begin += chunk) {
-      const std::span<const u32> subset =
-          std::span{essential_ops}.subspan(begin, std::min(chunk, essential_ops.size() - begin));
-      const Participation before = subhistory_.participations[subset.front()];
+    for (std::size_t begin = 0; begin < essential_ops.size(); begin += chunk_size) {
+      const std::span<const u32> subset = std::span{essential_ops}.subspan(
+          begin, std::min(chunk_size, essential_ops.size() - begin));
+      const Participation old_participation = subhistory_.participations[subset.front()];
       for (const u32 op_index : subset) {
         subhistory_.participations[op_index] = relaxed_participation(op_index);
       }
       if (is_not_linearizable(subhistory_)) continue;
-      for (const u32 op_index : subset) subhistory_.participations[op_index] = before;
+      for (const u32 op_index : subset) subhistory_.participations[op_index] = old_participation;
       still_needed.insert(still_needed.end(), subset.begin(), subset.end());
     }
     essential_ops = std::move(still_needed);
@@ -257,8 +258,9 @@ class Explainer {
 
 Explanation explain(const LinearProblem& problem, LinearSearch& search,
                     std::span<const u32> op_indexes, std::span<const Participation> participations,
-                    u64 blocked_at, u64 steps_max) {
-  return Explainer{problem, search, op_indexes, participations, steps_max}.run(blocked_at);
+                    u64 blocked_at_event, u64 steps_max) {
+  return CounterexampleMinimizer{problem, search, op_indexes, participations, steps_max}.run(
+      blocked_at_event);
 }
 
 }  // namespace snowflk::sim

@@ -16,10 +16,10 @@ struct Explanation {
 };
 
 /// Returns a small, but not always minimal, counterexample. The budget is about `steps_max` search
-/// steps plus twenty per operation. `blocked_at` comes from the failed search. REQUIRES:
+/// steps plus twenty per operation. `blocked_at_event` comes from the failed search. REQUIRES:
 /// `op_indexes` is not linearizable.
 Explanation explain(const LinearProblem& problem, LinearSearch& search,
                     std::span<const u32> op_indexes, std::span<const Participation> participations,
-                    u64 blocked_at, u64 steps_max);
+                    u64 blocked_at_event, u64 steps_max);
 
 }  // namespace snowflk::sim

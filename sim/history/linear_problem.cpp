@@ -23,12 +23,12 @@ u64 sampled_hash(std::string_view value) {
 
 }  // namespace
 
-ValueTable::ValueTable() : ends_{0}, hashes_{0}, slots_(64, 0) {}
+ValueTable::ValueTable() : value_end_offsets_{0}, hashes_{0}, slots_(64, 0) {}
 
 std::string_view ValueTable::text(ValueId id) const {
   SNOWFLK_ASSERT(id != kAbsent);
-  SNOWFLK_ASSERT(id < ends_.size());
-  return {arena_.data() + ends_[id - 1], arena_.data() + ends_[id]};
+  SNOWFLK_ASSERT(id < value_end_offsets_.size());
+  return {arena_.data() + value_end_offsets_[id - 1], arena_.data() + value_end_offsets_[id]};
 }
 
 ValueId ValueTable::intern(std::string_view value) {
@@ -40,10 +40,10 @@ ValueId ValueTable::intern(std::string_view value) {
   }
   const ValueId id = size();
   arena_.insert(arena_.end(), value.begin(), value.end());
-  ends_.push_back(arena_.size());
+  value_end_offsets_.push_back(arena_.size());
   hashes_.push_back(hash);
   slots_[at] = id;
-  if (2 * ends_.size() > slots_.size()) grow();
+  if (2 * value_end_offsets_.size() > slots_.size()) grow();
   return id;
 }
 
@@ -190,9 +190,9 @@ class LinearProblemBuilder {
     linear.first_key_offset = static_cast<u32>(problem_.operation_key_indexes.size());
     for (std::size_t key = 0; key < command->key_count(); ++key) {
       problem_.operation_key_indexes.push_back(problem_.keys.intern(command->key(key)) - 1);
-      const bool mset_value_ids = command->verb == Verb::mset;
-      problem_.mset_value_ids.push_back(mset_value_ids ? problem_.values.intern(words[2 + 2 * key])
-                                                       : kAbsent);
+      const bool is_mset = command->verb == Verb::mset;
+      problem_.mset_value_ids.push_back(is_mset ? problem_.values.intern(words[2 + 2 * key])
+                                                : kAbsent);
     }
     linear.never_writes = never_writes(linear);
     mark_plain_get_or_set(linear, problem_.values);

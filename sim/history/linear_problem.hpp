@@ -35,14 +35,15 @@ class ValueTable {
   ValueId intern(std::string_view value);
   /// The result is valid until the next intern(). REQUIRES: id is not kAbsent.
   [[nodiscard]] std::string_view text(ValueId id) const;
-  [[nodiscard]] u32 size() const { return static_cast<u32>(ends_.size()); }
+  [[nodiscard]] u32 size() const { return static_cast<u32>(value_end_offsets_.size()); }
 
  private:
   void grow();
   std::vector<char> arena_;
-  std::vector<u64> ends_;    // value `id` is arena_[ends_[id - 1], ends_[id])
-  std::vector<u64> hashes_;  // by value id
-  std::vector<u32> slots_;   // open-addressing hash table of value ids; 0 is an empty slot
+  std::vector<u64> value_end_offsets_;  // value `id` is arena_[value_end_offsets_[id - 1],
+                                        // value_end_offsets_[id])
+  std::vector<u64> hashes_;             // by value id
+  std::vector<u32> slots_;  // open-addressing hash table of value ids; 0 is an empty slot
 };
 
 /// How a search treats an operation.

@@ -15,7 +15,7 @@ LinearSearch::LinearSearch(LinearProblem& problem, u64 memo_slots_max)
       candidate_key_epochs_(problem.key_count),
       memo_slots_max_(memo_slots_max),
       memo_(std::min(kInitialMemoSlots, memo_slots_max)),
-      effects_(kEffectSlots) {
+      effect_cache_(kEffectSlots) {
   SNOWFLK_ASSERT(std::has_single_bit(memo_slots_max));
   SNOWFLK_ASSERT(memo_slots_max >= 2);
 }
@@ -55,38 +55,39 @@ PartialLinearization LinearSearch::best_partial_order(std::span<const u32> op_in
                                                       std::span<const Participation> participations,
                                                       u64 steps_max, u64 stall_limit) {
   BestOrderTracker& tracker =
-      tracker_.emplace(BestOrderTracker{.best = {}, .stall_limit = stall_limit});
+      best_order_tracker_.emplace(BestOrderTracker{.best = {}, .stall_limit = stall_limit});
   Linearizability last = run(op_indexes, participations, steps_max).linearizability;
   tracker.best.linearizability = last;
   // The register hints prune at the write that makes a later read stale. Search again with less
   // pruning, to extend the partial linearization up to the read itself.
-  if (last != Linearizability::linearizable && hints_.enabled()) {
+  if (last != Linearizability::linearizable && register_hints_.enabled()) {
     tracker.restricts_hint_pruning = true;
     last = run(op_indexes, participations, steps_max).linearizability;
   }
   PartialLinearization best = std::move(tracker.best);
-  tracker_.reset();
-  best.is_proven = last != Linearizability::undecided;
-  if (best.is_proven) best.linearizability = last;
+  best_order_tracker_.reset();
+  best.is_proven_longest = last != Linearizability::undecided;
+  if (best.is_proven_longest) best.linearizability = last;
   return best;
 }
 
 /// Saves the current partial linearization if it is the best so far. `earliest_return` is the
 /// earliest remaining return. Returns false if the search has gone too long without progress.
 bool LinearSearch::record_progress(u64 earliest_return, u64 furthest_return_so_far) {
-  if (!tracker_) return true;
-  PartialLinearization& best = tracker_->best;
-  if (earliest_return > furthest_return_so_far) tracker_->last_progress_step = steps_;
-  if (earliest_return > best.blocked_at ||
-      (earliest_return == best.blocked_at && required_ops_left_ < best.remaining)) {
-    best.blocked_at = earliest_return;
+  if (!best_order_tracker_) return true;
+  PartialLinearization& best = best_order_tracker_->best;
+  if (earliest_return > furthest_return_so_far) best_order_tracker_->last_progress_step = steps_;
+  if (earliest_return > best.blocked_at_event ||
+      (earliest_return == best.blocked_at_event && required_ops_left_ < best.remaining)) {
+    best.blocked_at_event = earliest_return;
     best.remaining = required_ops_left_;
-    best.order.resize(tracker_->common_prefix);
-    for (; tracker_->common_prefix < stack_.size(); ++tracker_->common_prefix) {
-      best.order.push_back(stack_[tracker_->common_prefix].op_index);
+    best.order.resize(best_order_tracker_->common_prefix);
+    for (; best_order_tracker_->common_prefix < stack_.size();
+         ++best_order_tracker_->common_prefix) {
+      best.order.push_back(stack_[best_order_tracker_->common_prefix].op_index);
     }
   }
-  return steps_ - tracker_->last_progress_step < tracker_->stall_limit;
+  return steps_ - best_order_tracker_->last_progress_step < best_order_tracker_->stall_limit;
 }
 
 /// Returns true if bounded passes are worthwhile. Repeatable single-key operations do not need
@@ -105,10 +106,12 @@ void LinearSearch::run_pass(u64 steps_max, LinearSearchResult& search_result) {
   steps_ = 0;
   while (required_ops_left_ > 0 && steps_ < steps_max) {
     const u32 earliest_return = first_return();
-    if (tracker_ && !record_progress(entries_[earliest_return].event, search_result.blocked_at)) {
+    if (best_order_tracker_ &&
+        !record_progress(entries_[earliest_return].event, search_result.blocked_at_event)) {
       break;
     }
-    search_result.blocked_at = std::max(search_result.blocked_at, entries_[earliest_return].event);
+    search_result.blocked_at_event =
+        std::max(search_result.blocked_at_event, entries_[earliest_return].event);
     if (try_next_required(cursor, earliest_return) ||
         try_next_optional(optional, earliest_return)) {
       cursor = first_candidate();
@@ -120,7 +123,7 @@ void LinearSearch::run_pass(u64 steps_max, LinearSearchResult& search_result) {
   }
   if (required_ops_left_ == 0) {
     search_result.linearizability = Linearizability::linearizable;
-    record_progress(kNoEvent, search_result.blocked_at);
+    record_progress(kNoEvent, search_result.blocked_at_event);
   }
   search_result.steps = steps_;
 }
@@ -128,7 +131,7 @@ void LinearSearch::run_pass(u64 steps_max, LinearSearchResult& search_result) {
 void LinearSearch::clean_up() {
   undo_to(0, configuration_);
   stack_.clear();
-  if (tracker_) tracker_->common_prefix = 0;
+  if (best_order_tracker_) best_order_tracker_->common_prefix = 0;
   latest_invocation_ = 0;
   op_indexes_ = {};
 }
@@ -140,7 +143,7 @@ void LinearSearch::append_entry(u64 event, u32 op_index, bool is_call) {
   entries_[last].next = last + 1;
   entries_.push_back(Entry{
       .event = event, .op_index = op_index, .next = kHead, .previous = last, .is_call = is_call});
-  (is_call ? calls_ : returns_)[op_index] = last + 1;
+  (is_call ? call_entries_ : return_entries_)[op_index] = last + 1;
 }
 
 void LinearSearch::set_up(std::span<const u32> op_indexes,
@@ -151,10 +154,10 @@ void LinearSearch::set_up(std::span<const u32> op_indexes,
   pass_number_ += 1;
   memoized_count_ = 0;
   configuration_ = {};
-  configuration_.taken.toggle(UINT64_MAX, pass_number_);
+  configuration_.linearized.toggle(UINT64_MAX, pass_number_);
   entries_.assign(1, Entry{});
-  calls_.assign(op_indexes.size(), kNone);
-  returns_.assign(op_indexes.size(), kNone);
+  call_entries_.assign(op_indexes.size(), kNone);
+  return_entries_.assign(op_indexes.size(), kNone);
   optional_ops_.clear();
   required_ops_left_ = 0;
   for (u32 op_index = 0; op_index < op_indexes.size(); ++op_index) {
@@ -171,7 +174,7 @@ void LinearSearch::set_up(std::span<const u32> op_indexes,
     if (may_be_omitted(participations_[op_index])) optional_ops_.push_back(op_index);
   }
   link_identical_ops();
-  hints_.set_up(problem_, op_indexes_, participations_);
+  register_hints_.set_up(problem_, op_indexes_, participations_);
   optional_linearized_.assign(optional_ops_.size(), false);
   repeatable_returns_.clear();
   latest_return_.clear();
@@ -212,7 +215,7 @@ void LinearSearch::merge_events() {
 }
 
 void LinearSearch::unlink_operation(u32 op_index) {
-  for (const u32 at : {calls_[op_index], returns_[op_index]}) {
+  for (const u32 at : {call_entries_[op_index], return_entries_[op_index]}) {
     entries_[entries_[at].previous].next = entries_[at].next;
     entries_[entries_[at].next].previous = entries_[at].previous;
   }
@@ -221,7 +224,7 @@ void LinearSearch::unlink_operation(u32 op_index) {
 
 /// Undoes unlink_operation(), in the reverse order.
 void LinearSearch::relink_operation(u32 op_index) {
-  for (const u32 at : {returns_[op_index], calls_[op_index]}) {
+  for (const u32 at : {return_entries_[op_index], call_entries_[op_index]}) {
     entries_[entries_[at].previous].next = at;
     entries_[entries_[at].next].previous = at;
   }
@@ -243,9 +246,9 @@ bool LinearSearch::memo_insert(Fingerprint configuration) {
 /// Memoizes the current configuration and returns true if it is new. The table grows on demand:
 /// most searches are short, but evictions make a long one exponentially slower.
 bool LinearSearch::mark_visited() {
-  const auto& [key_values_hash, taken] = configuration_;
-  if (!memo_insert(
-          {.high = key_values_hash.high ^ taken.high, .low = key_values_hash.low ^ taken.low})) {
+  const auto& [key_values_hash, linearized] = configuration_;
+  if (!memo_insert({.high = key_values_hash.high ^ linearized.high,
+                    .low = key_values_hash.low ^ linearized.low})) {
     return false;
   }
   memoized_count_ += 1;
@@ -270,13 +273,14 @@ u32 LinearSearch::first_return() const {
 /// Returns the most urgent write: the one that returns first or, with register hints, the one whose
 /// value is needed first.
 u32 LinearSearch::most_urgent_call(u32 earliest_return) const {
-  if (!hints_.enabled()) return calls_[entries_[earliest_return].op_index];
+  if (!register_hints_.enabled()) return call_entries_[entries_[earliest_return].op_index];
   u32 due = kNone;
   for (u32 at = entries_[kHead].next; at != earliest_return; at = entries_[at].next) {
     const LinearOperation& op = operation(entries_[at].op_index);
     if (op.never_writes) continue;
     const bool is_more_urgent =
-        due == kNone || hints_.due(op.value) < hints_.due(operation(entries_[due].op_index).value);
+        due == kNone || register_hints_.due(op.value) <
+                            register_hints_.due(operation(entries_[due].op_index).value);
     if (is_more_urgent) due = at;
   }
   return due;
@@ -292,7 +296,8 @@ bool LinearSearch::excludes_repeatable(const LinearOperation& op) const {
 u32 LinearSearch::candidate_round_of(u32 entry, u32 due, u32 earliest_return) const {
   const LinearOperation& op = operation(entries_[entry].op_index);
   if (op.never_writes) return excludes_repeatable(op) ? kRoundWritesWithReadyReads : kRoundReads;
-  if (hints_.enabled() && hints_.all_reads_invoked_by(op.value, entries_[earliest_return].event)) {
+  if (register_hints_.enabled() &&
+      register_hints_.all_reads_invoked_by(op.value, entries_[earliest_return].event)) {
     return kRoundWritesWithReadyReads;
   }
   return entry == due ? kRoundUrgentWrite : kRoundOthers;
@@ -300,9 +305,9 @@ u32 LinearSearch::candidate_round_of(u32 entry, u32 due, u32 earliest_return) co
 
 /// Returns true if a remaining read needs the overwritten value and no remaining write restores it.
 bool LinearSearch::is_dead_end(ValueId overwritten) const {
-  if (!hints_.enabled() || !hints_.has_only_reads_left(overwritten)) return false;
-  return !tracker_ || !tracker_->restricts_hint_pruning ||
-         hints_.last_read_return(overwritten) < tracker_->best.blocked_at;
+  if (!register_hints_.enabled() || !register_hints_.has_only_reads_left(overwritten)) return false;
+  return !best_order_tracker_ || !best_order_tracker_->restricts_hint_pruning ||
+         register_hints_.last_read_return(overwritten) < best_order_tracker_->best.blocked_at_event;
 }
 
 /// Linearizes the operation if the model allows it and the resulting configuration is new.
@@ -321,7 +326,7 @@ bool LinearSearch::try_linearize(u32 op_index, u32 round, u32 optional) {
   if (unchanged && optional != kNone) return false;
   const bool dead_end = !unchanged && is_dead_end(undo_log_.back().before);
   const bool is_consumed = participations_[op_index] != Participation::repeatable;
-  if (is_consumed) configuration_.taken.toggle(UINT64_MAX - 1, op_index);
+  if (is_consumed) configuration_.linearized.toggle(UINT64_MAX - 1, op_index);
   if (dead_end || (round != kRoundReads && !mark_visited())) {
     undo_to(undo_size, before);
     return false;
@@ -332,7 +337,7 @@ bool LinearSearch::try_linearize(u32 op_index, u32 round, u32 optional) {
                               .round = round,
                               .previous_latest_invocation = latest_invocation_,
                               .before = before});
-  if (is_consumed) hints_.taken(op);
+  if (is_consumed) register_hints_.linearized(op);
   if (optional == kNone) {
     unlink_operation(op_index);
     latest_invocation_ = std::max(latest_invocation_, op.invoked);
@@ -358,11 +363,13 @@ bool LinearSearch::try_next_required(CandidateCursor& cursor, u32 earliest_retur
 LinearSearch::StackFrame LinearSearch::undo_last() {
   const StackFrame last = stack_.back();
   stack_.pop_back();
-  if (tracker_) tracker_->common_prefix = std::min(tracker_->common_prefix, stack_.size());
+  if (best_order_tracker_)
+    best_order_tracker_->common_prefix =
+        std::min(best_order_tracker_->common_prefix, stack_.size());
   undo_to(last.undo_size, last.before);
   latest_invocation_ = last.previous_latest_invocation;
   if (participations_[last.op_index] != Participation::repeatable) {
-    hints_.on_undo(operation(last.op_index));
+    register_hints_.on_undo(operation(last.op_index));
   }
   if (last.optional != kNone) {
     optional_linearized_[last.optional] = false;
@@ -385,7 +392,8 @@ bool LinearSearch::backtrack(CandidateCursor& cursor, u32& optional) {
     // A read-only operation cannot block any other, so linearizing it as early as possible loses no
     // solutions. There is no alternative to try.
     if (last.round == kRoundReads) continue;
-    cursor = CandidateCursor{.round = last.round, .entry = entries_[calls_[last.op_index]].next};
+    cursor =
+        CandidateCursor{.round = last.round, .entry = entries_[call_entries_[last.op_index]].next};
     optional = 0;
     return true;
   }

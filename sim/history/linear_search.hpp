@@ -35,7 +35,7 @@ struct LinearSearchResult {
   u64 total_steps = 0;  // operations tried by all passes
   /// The return event that no partial linearization got past. Every prefix of the history that ends
   /// before it is linearizable.
-  u64 blocked_at = 0;
+  u64 blocked_at_event = 0;
 };
 
 /// The best partial linearization found: it passes the most returns and, among those, is the
@@ -43,9 +43,9 @@ struct LinearSearchResult {
 struct PartialLinearization {
   Linearizability linearizability = Linearizability::undecided;  // verdict for the whole partition
   std::vector<u32> order;                                        // indexes into `op_indexes`
-  u64 blocked_at = 0;          // first return that it does not pass; kNoEvent if complete
-  u32 remaining = UINT32_MAX;  // number of required operations not in `order`
-  bool is_proven = false;      // no partial linearization gets further
+  u64 blocked_at_event = 0;        // first return that it does not pass; kNoEvent if complete
+  u32 remaining = UINT32_MAX;      // number of required operations not in `order`
+  bool is_proven_longest = false;  // no partial linearization gets further
 };
 
 /// Runs successive searches, reusing its buffers.
@@ -91,7 +91,7 @@ class LinearSearch {
   };
   struct Configuration {
     Fingerprint key_values_hash;
-    Fingerprint taken;  // the linearized operations, salted with the pass number
+    Fingerprint linearized;  // the linearized operations, salted with the pass number
   };
   struct StackFrame {
     u32 op_index = 0;
@@ -194,10 +194,10 @@ class LinearSearch {
   LinearProblem& problem_;
   std::span<const u32> op_indexes_;
   std::vector<Participation> participations_;
-  std::vector<Entry> entries_;     // entry 0 is the list head; then all calls and returns
-  std::vector<u32> calls_;         // index in `entries_` of each operation's call
-  std::vector<u32> returns_;       // index in `entries_` of each operation's return
-  std::vector<u32> optional_ops_;  // operations that may be omitted, in invocation order
+  std::vector<Entry> entries_;       // entry 0 is the list head; then all calls and returns
+  std::vector<u32> call_entries_;    // index in `entries_` of each operation's call
+  std::vector<u32> return_entries_;  // index in `entries_` of each operation's return
+  std::vector<u32> optional_ops_;    // operations that may be omitted, in invocation order
   /// Parallel to `optional_ops_`: the previous operation with an identical command.
   std::vector<u32> previous_identical_;
   std::vector<bool> optional_linearized_;
@@ -214,17 +214,17 @@ class LinearSearch {
   std::vector<u64> candidate_key_epochs_;
   u64 candidate_epoch_ = 0;
   bool candidate_uses_all_keys_ = false;  // some candidate uses all keys
-  RegisterHints hints_;
-  std::optional<BestOrderTracker> tracker_;
+  RegisterHints register_hints_;
+  std::optional<BestOrderTracker> best_order_tracker_;
   u64 memo_slots_max_;
   u64 memoized_count_ = 0;  // configurations that this search has put into memo_
   std::vector<Fingerprint> memo_;
-  std::vector<Effect> effects_;  // direct-mapped cache, keyed by operation and value
+  std::vector<Effect> effect_cache_;  // direct-mapped cache, keyed by operation and value
   /// A direct-mapped cache, allocated only in long searches.
-  std::vector<MultiKeyEffect> multi_key_effects_;
+  std::vector<MultiKeyEffect> multi_key_effect_cache_;
   std::string reply_;
   Configuration configuration_;
-  u64 live_keys_ = 0;          // number of keys that exist
+  u64 live_key_count_ = 0;     // number of keys that exist
   u64 latest_invocation_ = 0;  // latest invocation among the linearized required operations
   u64 pass_number_ = 0;
   u64 steps_ = 0;

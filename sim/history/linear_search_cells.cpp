@@ -18,12 +18,12 @@ struct SearchState {
     return search.problem_.values.text(value);
   }
   void put(std::size_t at, std::string_view text) {
-    const ValueId mset_value_ids = search.problem_.mset_value_ids[operation.first_key_offset + at];
+    const ValueId written_value = search.problem_.mset_value_ids[operation.first_key_offset + at];
     search.assign(search.problem_.key_index(operation, at),
-                  mset_value_ids != kAbsent ? mset_value_ids : search.problem_.values.intern(text));
+                  written_value != kAbsent ? written_value : search.problem_.values.intern(text));
   }
   void erase(std::size_t at) { search.assign(search.problem_.key_index(operation, at), kAbsent); }
-  [[nodiscard]] std::size_t size() const { return search.live_keys_; }
+  [[nodiscard]] std::size_t size() const { return search.live_key_count_; }
 };
 
 /// Adapts all keys to ModelKeyspace, for histories that need keyspace_model.hpp.
@@ -39,7 +39,7 @@ class SearchKeyspace final : public ModelKeyspace {
   [[nodiscard]] i64 deadline(std::string_view key) const override {
     return search_.key_values_[key_id_of(key)] / kHasExpiryBit;
   }
-  [[nodiscard]] std::size_t size() const override { return search_.live_keys_; }
+  [[nodiscard]] std::size_t size() const override { return search_.live_key_count_; }
   [[nodiscard]] std::vector<std::string> keys() const override {
     std::vector<std::string> all;
     for (u32 key_index = 0; key_index < problem_.key_count; ++key_index) {
@@ -70,8 +70,8 @@ void LinearSearch::assign(u32 key_index, ValueId value) {
   undo_log_.push_back(KeyValueChange{.key_index = key_index, .before = before, .after = value});
   if (before != kAbsent) configuration_.key_values_hash.toggle(key_index, before);
   if (value != kAbsent) configuration_.key_values_hash.toggle(key_index, value);
-  if (before == kAbsent) live_keys_ += 1;
-  if (value == kAbsent) live_keys_ -= 1;
+  if (before == kAbsent) live_key_count_ += 1;
+  if (value == kAbsent) live_key_count_ -= 1;
   key_values_[key_index] = value;
 }
 
@@ -80,8 +80,8 @@ void LinearSearch::undo_to(std::size_t count, const Configuration& configuration
   while (undo_log_.size() > count) {
     const auto [key_index, before, after] = undo_log_.back();
     undo_log_.pop_back();
-    if (after == kAbsent) live_keys_ += 1;
-    if (before == kAbsent) live_keys_ -= 1;
+    if (after == kAbsent) live_key_count_ += 1;
+    if (before == kAbsent) live_key_count_ -= 1;
     key_values_[key_index] = before;
   }
   configuration_ = configuration;
@@ -111,7 +111,7 @@ bool LinearSearch::model_allows(u32 op_index) {
   const u32 key_index = problem_.key_index(op, 0);
   const ValueId before = key_values_[key_index];
   const u64 slot = mix64((u64{op_indexes_[op_index]} << 32) | before) & (kEffectSlots - 1);
-  Effect& effect = effects_[slot];
+  Effect& effect = effect_cache_[slot];
   if (effect.operation == op_indexes_[op_index] && effect.before == before) {
     assign(key_index, effect.after);
   } else {
@@ -128,10 +128,10 @@ bool LinearSearch::model_allows(u32 op_index) {
 /// values through many orders.
 bool LinearSearch::apply_multi_key(u32 op_index) {
   if (steps_ < kEffectSlots) return apply_and_check_reply(operation(op_index));
-  multi_key_effects_.resize(kEffectSlots);
+  multi_key_effect_cache_.resize(kEffectSlots);
   const Fingerprint before = configuration_.key_values_hash;
   MultiKeyEffect& effect =
-      multi_key_effects_[mix64(before.low + op_indexes_[op_index]) & (kEffectSlots - 1)];
+      multi_key_effect_cache_[mix64(before.low + op_indexes_[op_index]) & (kEffectSlots - 1)];
   if (effect.operation == op_indexes_[op_index] && effect.before == before) {
     for (const KeyValueChange& changed : effect.changes) assign(changed.key_index, changed.after);
     steps_ += effect.steps;

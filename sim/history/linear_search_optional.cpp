@@ -33,14 +33,14 @@ void LinearSearch::drop_unread_writes() {
   const bool has_optional = std::ranges::any_of(participations_, may_be_omitted);
   if (!has_optional) return;
   marked_values_.resize(std::max<std::size_t>(marked_values_.size(), problem_.values.size()));
-  const auto mark_read_keys_and_values = [&](bool marked) {
+  const auto mark_read_keys_and_values = [&](bool mark_value) {
     for (u32 op_index = 0; op_index < op_indexes_.size(); ++op_index) {
       const LinearOperation& op = operation(op_index);
       if (participations_[op_index] == Participation::excluded) continue;
-      if (op.is_plain_get) marked_values_[op.value] = marked;
+      if (op.is_plain_get) marked_values_[op.value] = mark_value;
       if (op.is_plain_get || op.is_plain_set) continue;
       for (std::size_t key = 0; key < op.command.key_count(); ++key) {
-        marked_keys_[problem_.key_index(op, key)] = marked;
+        marked_keys_[problem_.key_index(op, key)] = mark_value;
       }
     }
   };

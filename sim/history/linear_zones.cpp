@@ -131,12 +131,13 @@ class ZoneFinder {
 
   std::vector<OperationId> conflicting_pair() {
     std::ranges::sort(forward_zones_, {}, &Zone::low);
-    const Zone* longest = nullptr;
+    const Zone* latest_ending_zone = nullptr;
     for (const Zone& zone : forward_zones_) {
-      if (longest != nullptr && zone.low() < longest->high()) {
-        return conflict_operations(*longest, zone);
+      if (latest_ending_zone != nullptr && zone.low() < latest_ending_zone->high()) {
+        return conflict_operations(*latest_ending_zone, zone);
       }
-      if (longest == nullptr || zone.high() > longest->high()) longest = &zone;
+      if (latest_ending_zone == nullptr || zone.high() > latest_ending_zone->high())
+        latest_ending_zone = &zone;
     }
     for (const Zone& zone : backward_zones_) {
       const auto after = std::ranges::upper_bound(forward_zones_, zone.low(), {}, &Zone::low);

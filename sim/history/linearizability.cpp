@@ -45,54 +45,56 @@ class KeySearch {
  public:
   struct FailingKey {
     u32 key = 0;
-    u64 blocked_at = 0;
+    u64 blocked_at_event = 0;
   };
 
   KeySearch(const LinearProblem& problem, LinearSearch& search)
-      : problem_(problem), search_(search), undecided_(problem.partition_count()) {
-    std::iota(undecided_.begin(), undecided_.end(), 0U);
+      : problem_(problem), search_(search), undecided_keys_(problem.partition_count()) {
+    std::iota(undecided_keys_.begin(), undecided_keys_.end(), 0U);
   }
 
   /// Returns the first key found to be non-linearizable, if any. Makes up to three rounds over the
   /// undecided keys, each with a budget of `steps_max`. The first two split it equally, so that a
   /// hard key cannot starve the others. In the last, a key may use all that remains.
   std::optional<FailingKey> run(u64 steps_max) {
-    u64 previous_count = 0;
-    for (int round = 0; round < 2 && undecided_.size() != previous_count; ++round) {
-      previous_count = undecided_.size();
-      if (previous_count == 0) return std::nullopt;
-      if (const auto failing_key = search_undecided_keys(steps_max / previous_count, steps_max)) {
+    u64 previous_undecided_count = 0;
+    for (int round = 0; round < 2 && undecided_keys_.size() != previous_undecided_count; ++round) {
+      previous_undecided_count = undecided_keys_.size();
+      if (previous_undecided_count == 0) return std::nullopt;
+      if (const auto failing_key =
+              search_undecided_keys(steps_max / previous_undecided_count, steps_max)) {
         return failing_key;
       }
     }
-    if (previous_count == 1) return std::nullopt;  // the only key already had the full budget
+    if (previous_undecided_count == 1)
+      return std::nullopt;  // the only key already had the full budget
     return search_undecided_keys(steps_max, steps_max);
   }
-  [[nodiscard]] bool is_undecided() const { return !undecided_.empty(); }
+  [[nodiscard]] bool is_undecided() const { return !undecided_keys_.empty(); }
   [[nodiscard]] u64 steps() const { return steps_; }
 
  private:
   std::optional<FailingKey> search_undecided_keys(u64 steps_per_key, u64 steps_max) {
     std::vector<u32> undecided;
     u64 steps_left = steps_max;
-    for (const u32 key : undecided_) {
+    for (const u32 key : undecided_keys_) {
       const std::span<const u32> op_indexes = problem_.partition(key);
       const LinearSearchResult found = search_.run(
           op_indexes, participations_of(problem_, op_indexes), std::min(steps_per_key, steps_left));
       steps_ += found.steps;
       steps_left -= std::min(found.steps, steps_left);
       if (found.linearizability == Linearizability::not_linearizable) {
-        return FailingKey{.key = key, .blocked_at = found.blocked_at};
+        return FailingKey{.key = key, .blocked_at_event = found.blocked_at_event};
       }
       if (found.linearizability == Linearizability::undecided) undecided.push_back(key);
     }
-    undecided_ = std::move(undecided);
+    undecided_keys_ = std::move(undecided);
     return std::nullopt;
   }
 
   const LinearProblem& problem_;
   LinearSearch& search_;
-  std::vector<u32> undecided_;
+  std::vector<u32> undecided_keys_;
   u64 steps_ = 0;
 };
 
@@ -129,7 +131,7 @@ LinearVerdict check_linearizable(const History& history, const LinearLimits& lim
   const std::span<const u32> op_indexes = problem.partition(failing_key->key);
   const Explanation explanation =
       explain(problem, search, op_indexes, participations_of(problem, op_indexes),
-              failing_key->blocked_at, limits.explain_steps_max);
+              failing_key->blocked_at_event, limits.explain_steps_max);
   verdict.linearizability = Linearizability::not_linearizable;
   verdict.operations = explanation.operations;
   verdict.explain_steps = explanation.steps;
@@ -175,16 +177,17 @@ std::vector<KeyLinearization> longest_linearizations(const History& history,
         stall_limit_for(in_counterexample, verdict, limits));
     key.linearizability =
         in_counterexample ? Linearizability::not_linearizable : best.linearizability;
-    key.is_proven = best.is_proven || (in_counterexample && best.blocked_at >= counterexample_end);
+    key.is_proven_longest = best.is_proven_longest ||
+                            (in_counterexample && best.blocked_at_event >= counterexample_end);
     for (const u32 position : best.order) {
       if (!problem.operations[op_indexes[position]].is_expiry) {
         key.order.push_back(key.operations[position]);
       }
     }
     key.operations.erase(std::ranges::unique(key.operations).begin(), key.operations.end());
-    if (best.blocked_at == kNoEvent) continue;
+    if (best.blocked_at_event == kNoEvent) continue;
     for (const OperationId id : key.operations) {
-      if (history.operation(id).returned_event == best.blocked_at) key.blocked_operation = id;
+      if (history.operation(id).returned_event == best.blocked_at_event) key.blocked_operation = id;
     }
   }
   return keys;
@@ -237,8 +240,8 @@ std::string reply_text(std::string_view reply) {
   if (reply == reply::kNil || reply == reply::kAborted) return "nil";
   const std::size_t line = reply.find("\r\n");
   if (reply.empty() || line == std::string_view::npos) return "an answer";
-  const bool simple = reply[0] == '+' || reply[0] == ':' || reply[0] == '-';
-  if (simple) return std::string{reply.substr(1, line - 1)};
+  const bool is_single_line_reply = reply[0] == '+' || reply[0] == ':' || reply[0] == '-';
+  if (is_single_line_reply) return std::string{reply.substr(1, line - 1)};
   if (reply[0] == '$') return quoted(reply.substr(line + 2, reply.size() - line - 4), 40);
   std::string single_line;
   for (const char c : reply.substr(0, 160)) {

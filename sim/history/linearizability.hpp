@@ -52,7 +52,7 @@ struct KeyLinearization {
   std::vector<OperationId> order;
   /// The earliest-returning operation missing from `order`; nullopt if the key is linearizable.
   std::optional<OperationId> blocked_operation;
-  bool is_proven = true;  // no order gets further; false if the search ran out of budget
+  bool is_proven_longest = true;  // no order gets further; false if the search ran out of budget
 };
 
 /// Returns the longest partial linearization of each key. This repeats the search, at about the

@@ -229,12 +229,12 @@ std::string_view Model::apply(const Command& command) {
 void Model::begin_entry(i64 time) {
   time_ = time;
   index_ = index_.value_or(0) + 1;
-  changed_.clear();
+  changed_keys_.clear();
   std::vector<std::string> expired;
-  for (const auto& [key, deadline] : deadlines_) {
+  for (const auto& [key, deadline] : expiry_times_) {
     if (deadline < time) expired.push_back(key);
   }
-  for (const std::string& key : expired) drop(key);
+  for (const std::string& key : expired) remove_key(key);
 }
 
 std::optional<std::string_view> Model::find(std::string_view key) const {
@@ -244,8 +244,8 @@ std::optional<std::string_view> Model::find(std::string_view key) const {
 }
 
 i64 Model::deadline(std::string_view key) const {
-  const auto found = deadlines_.find(key);
-  return found == deadlines_.end() ? 0 : found->second;
+  const auto found = expiry_times_.find(key);
+  return found == expiry_times_.end() ? 0 : found->second;
 }
 
 std::vector<std::string> Model::keys() const {
@@ -271,25 +271,25 @@ bool Model::has_changed(std::string_view key, u64 index) const {
 void Model::put(std::string_view key, std::string_view value, i64 deadline) {
   const std::string name{key};
   map_.insert_or_assign(name, std::string{value});
-  deadlines_.erase(name);
-  if (deadline != 0) deadlines_[name] = deadline;
-  if (index_) changed_.push_back(name);
+  expiry_times_.erase(name);
+  if (deadline != 0) expiry_times_[name] = deadline;
+  if (index_) changed_keys_.push_back(name);
   record_watch_write(key);
 }
 
 void Model::erase(std::string_view key) {
-  drop(std::string{key});
+  remove_key(std::string{key});
   record_watch_write(key);
 }
 
 void Model::flush() {
-  for (const std::string& key : keys()) drop(key);
+  for (const std::string& key : keys()) remove_key(key);
 }
 
-void Model::drop(const std::string& key) {
+void Model::remove_key(const std::string& key) {
   map_.erase(key);
-  deadlines_.erase(key);
-  if (index_) changed_.push_back(key);
+  expiry_times_.erase(key);
+  if (index_) changed_keys_.push_back(key);
 }
 
 void Model::record_watch_write(std::string_view key) {

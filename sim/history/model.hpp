@@ -328,7 +328,7 @@ class Model final : public ModelKeyspace {
   /// changed.
   void set_exact_watch_limit(u64 keys) { exact_watch_limit_ = keys; }
   /// The keys that have changed or expired since the start of the last begin_entry().
-  [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
+  [[nodiscard]] const std::vector<std::string>& changed() const { return changed_keys_; }
 
   [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override;
   [[nodiscard]] i64 deadline(std::string_view key) const override;
@@ -342,11 +342,11 @@ class Model final : public ModelKeyspace {
   void flush() override;
 
  private:
-  void drop(const std::string& key);
+  void remove_key(const std::string& key);
   void record_watch_write(std::string_view key);
 
   Map map_;
-  std::map<std::string, i64, std::less<>> deadlines_;
+  std::map<std::string, i64, std::less<>> expiry_times_;
   // Last write index per WATCH slot, tracked from the first WATCH on.
   std::optional<std::map<u64, u64>> last_write_by_slot_;
   std::map<u64, u64> last_write_by_hash_;  // last write index per watch_hash_of()
@@ -354,7 +354,7 @@ class Model final : public ModelKeyspace {
   u64 last_inexact_watch_index_ = 0;  // index of the last write before `set_exact_watch_limit()`
   std::optional<i64> time_;
   std::optional<u64> index_;
-  std::vector<std::string> changed_;
+  std::vector<std::string> changed_keys_;
   std::string reply_;
 };
 

@@ -21,24 +21,24 @@ void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> op
       return;
     }
     key_index = problem.key_index(operation, 0);
-    ValueAccesses& block = accesses_by_value_[operation.value];
+    ValueAccesses& value_accesses = accesses_by_value_[operation.value];
     used_values_.push_back(operation.value);
     if (participations[at] == Participation::required) {
-      block.first_returned = std::min(block.first_returned, operation.returned);
+      value_accesses.first_returned = std::min(value_accesses.first_returned, operation.returned);
     }
     if (operation.is_plain_get) {
-      block.last_invoked = std::max(block.last_invoked, operation.invoked);
-      block.last_returned = std::max(block.last_returned, operation.returned);
+      value_accesses.last_invoked = std::max(value_accesses.last_invoked, operation.invoked);
+      value_accesses.last_returned = std::max(value_accesses.last_returned, operation.returned);
     }
-    (operation.is_plain_get ? block.reads : block.writes) += 1;
+    (operation.is_plain_get ? value_accesses.reads : value_accesses.writes) += 1;
   }
   enabled_ = true;
 }
 
 void RegisterHints::count(const LinearOperation& operation, int delta) {
   if (!enabled_) return;
-  ValueAccesses& block = accesses_by_value_[operation.value];
-  u32& remaining = operation.is_plain_get ? block.reads : block.writes;
+  ValueAccesses& value_accesses = accesses_by_value_[operation.value];
+  u32& remaining = operation.is_plain_get ? value_accesses.reads : value_accesses.writes;
   remaining = delta > 0 ? remaining + 1 : remaining - 1;
 }
 

@@ -24,7 +24,7 @@ class RegisterHints {
   [[nodiscard]] bool enabled() const { return enabled_; }
 
   /// Call when the search linearizes `operation`, and on_undo() when it backtracks over it.
-  void taken(const LinearOperation& operation) { count(operation, -1); }
+  void linearized(const LinearOperation& operation) { count(operation, -1); }
   void on_undo(const LinearOperation& operation) { count(operation, 1); }
 
   /// Returns true if no read of `value` is invoked after `limit`, so its write and all its reads

@@ -25,15 +25,15 @@ Outcome attempt_outcome(const History& history, const Operation& attempt) {
 }
 
 Operation with_outcome(const Operation& attempt, Outcome outcome) {
-  Operation end = attempt;
-  end.outcome = outcome;
-  if (outcome != Outcome::ok) end.reply_size = 0;
-  if (outcome == Outcome::unknown) end.returned_event = kNoEvent;
-  return end;
+  Operation completed_attempt = attempt;
+  completed_attempt.outcome = outcome;
+  if (outcome != Outcome::ok) completed_attempt.reply_size = 0;
+  if (outcome == Outcome::unknown) completed_attempt.returned_event = kNoEvent;
+  return completed_attempt;
 }
 
-void merge(const History& history, std::span<const OperationId> attempts,
-           MergedCalls& merged_calls) {
+void merge_attempts(const History& history, std::span<const OperationId> attempts,
+                    MergedCalls& merged_calls) {
   std::optional<OperationId> first_answered;
   bool is_unknown = false;
   for (const OperationId id : attempts) {
@@ -99,7 +99,7 @@ std::optional<MergedCalls> merge_calls(const History& history,
   for (const OperationId id : read_calls) {
     merged.history.rewrite(id, kSessionPrefixWords, history.operation(id));
   }
-  for (const auto& [tag, attempts] : calls) merge(history, attempts, merged);
+  for (const auto& [tag, attempts] : calls) merge_attempts(history, attempts, merged);
   return merged;
 }
 

@@ -57,14 +57,14 @@ class CoverageMap {
            std::vector<u32>& new_states) {
     const u32 first =
         first_state_of(signal) + static_cast<u32>(cause % kCauseIdsMax) * kStateFlagCount;
-    u64* const row = &words_[first / 64];
-    u64 any = 0;
-    for (u32 at = 0; at < kStateFlagWords; ++at) any |= flags[at] & ~row[at];
-    for (u32 at = 0; any != 0 && at < kStateFlagWords; ++at) {
-      for (u64 bits = flags[at] & ~row[at]; bits != 0; bits &= bits - 1) {
+    u64* const covered_words = &words_[first / 64];
+    u64 new_bits = 0;
+    for (u32 at = 0; at < kStateFlagWords; ++at) new_bits |= flags[at] & ~covered_words[at];
+    for (u32 at = 0; new_bits != 0 && at < kStateFlagWords; ++at) {
+      for (u64 bits = flags[at] & ~covered_words[at]; bits != 0; bits &= bits - 1) {
         new_states.push_back(first + 64 * at + static_cast<u32>(std::countr_zero(bits)));
       }
-      row[at] |= flags[at];
+      covered_words[at] |= flags[at];
     }
   }
 

@@ -13,10 +13,12 @@ u64 compare_three_way(auto one, auto other) { return one < other ? 0 : one == ot
 /// Encodes how two nodes' terms and logs compare, and whether `other` leads, in [0, 54).
 u64 encode_node_relation(const RaftView& own_view, const RaftView& other) {
   const LogIndex common = std::min(own_view.log->last_index(), other.log->last_index());
-  const u64 logs = compare_three_way(own_view.log->last_index(), other.log->last_index());
+  const u64 log_length_order =
+      compare_three_way(own_view.log->last_index(), other.log->last_index());
   const u64 common_entry_term_order =
       compare_three_way(own_view.log->term_at(common), other.log->term_at(common));
-  return ((compare_three_way(own_view.term, other.term) * 3 + logs) * 3 + common_entry_term_order) *
+  return ((compare_three_way(own_view.term, other.term) * 3 + log_length_order) * 3 +
+          common_entry_term_order) *
              2 +
          (other.role == raft::Role::leader ? 1 : 0);
 }
@@ -24,13 +26,13 @@ u64 encode_node_relation(const RaftView& own_view, const RaftView& other) {
 class CoverageWatcher final : public scenario::Watcher {
  public:
   CoverageWatcher(const System& system, CoverageMap& reached, CoverageReport& report)
-      : coverage_(system.make_coverage()), reached_(reached), report_(report) {}
+      : coverage_(system.make_coverage()), covered_states_(reached), report_(report) {}
 
   void event(const World& world, const StepRecord& record) override {
     constexpr std::size_t kForkCandidatesMax = 16;
     if (record.node.nobody()) return;
     report_.work += estimate_step_cost(*record.effects);
-    if (coverage_) coverage_->observe(world, record, reached_, report_);
+    if (coverage_) coverage_->observe(world, record, covered_states_, report_);
     if (!record.effects->events.empty()) record_cluster_coverage(world, record);
     // Once a run finds new code coverage, which is rarer, only such steps become fork points.
     if (code_states_seen_ == 0 && !code_coverage_sink.new_code_states.empty()) {
@@ -69,14 +71,15 @@ class CoverageWatcher final : public scenario::Watcher {
     for (; relations != 0; relations &= relations - 1) {
       for (u64 rest = relations; rest != 0; rest &= rest - 1) {
         const int relation_pair = std::countr_zero(relations) * 64 + std::countr_zero(rest);
-        reached_.add(CoverageMap::state_of(Signal::cluster, step + static_cast<u64>(relation_pair)),
-                     report_.states);
+        covered_states_.add(
+            CoverageMap::state_of(Signal::cluster, step + static_cast<u64>(relation_pair)),
+            report_.states);
       }
     }
   }
 
   std::unique_ptr<Coverage> coverage_;
-  CoverageMap& reached_;
+  CoverageMap& covered_states_;
   CoverageReport& report_;
   std::size_t states_seen_ = 0;
   std::size_t code_states_seen_ = 0;

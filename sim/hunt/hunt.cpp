@@ -10,9 +10,11 @@ constexpr u64 kRunsPerRound = 128;
 std::string failure_signature(const Violation& violation) {
   constexpr std::size_t kSignaturePrefixBytes = 60;
   if (violation.kind == ViolationKind::linearizability) return violation.property;
-  std::string words = violation.sentence.substr(0, violation.sentence.find('"'));
-  std::erase_if(words, [](char letter) { return letter >= '0' && letter <= '9'; });
-  return violation.property + violation.rule + words.substr(0, kSignaturePrefixBytes);
+  std::string message_without_numbers = violation.sentence.substr(0, violation.sentence.find('"'));
+  std::erase_if(message_without_numbers,
+                [](char letter) { return letter >= '0' && letter <= '9'; });
+  return violation.property + violation.rule +
+         message_without_numbers.substr(0, kSignaturePrefixBytes);
 }
 
 void add_failure(const Recipe& recipe, const Violation& violation, HuntStatistics& hunt_stats) {
@@ -25,11 +27,11 @@ void add_failure(const Recipe& recipe, const Violation& violation, HuntStatistic
 }
 
 /// Merges a run's coverage. Returns the weighted number of new states in the enabled signals.
-u64 merge_states(const CoverageReport& report, const HuntOptions& options, CoverageMap& reached,
-                 HuntStatistics& hunt_stats) {
+u64 merge_states(const CoverageReport& report, const HuntOptions& options,
+                 CoverageMap& covered_states, HuntStatistics& hunt_stats) {
   u64 weighted_states = 0;
   for (const u32 state : report.states) {
-    if (!reached.insert(state)) continue;
+    if (!covered_states.insert(state)) continue;
     const Signal signal = CoverageMap::signal_of(state);
     hunt_stats.states[static_cast<std::size_t>(signal)] += 1;
     if (!options.disabled_features.contains(name_of(signal))) {
@@ -43,7 +45,7 @@ u64 merge_states(const CoverageReport& report, const HuntOptions& options, Cover
 
 void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& hunt_stats) {
   HuntPlanner planner{executor.hunt_target, options.seed, options.disabled_features};
-  CoverageMap reached;
+  CoverageMap covered_states;
   for (bool keep_searching = true; keep_searching && hunt_stats.runs < options.runs_max;) {
     // Early rounds are short, because coverage grows quickly at first.
     const u64 size =
@@ -56,7 +58,7 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
       recipes.push_back(plans.back().recipe);
     }
     // Workers get a copy, so that one that is restarted in mid-round sees the same coverage.
-    CoverageMap coverage_snapshot = reached;
+    CoverageMap coverage_snapshot = covered_states;
     const auto on_report = [&](std::size_t at, const CoverageReport& report) {
       hunt_stats.runs += 1;
       for (const auto& [name, count] : report.user_coverage_hits) {
@@ -68,7 +70,7 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
         add_failure(recipes[at], *report.violation, hunt_stats);
         return options.continues_after_failure;
       }
-      const u64 states = merge_states(report, options, reached, hunt_stats);
+      const u64 states = merge_states(report, options, covered_states, hunt_stats);
       if (states != 0) hunt_stats.corpus_entries.push_back(recipes[at]);
       planner.record_result(plans[at], report, states);
       return true;

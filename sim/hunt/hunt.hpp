@@ -18,7 +18,7 @@ struct Executor {
   /// Calls `on_report` for each recipe in order, until it returns false. A failed assertion or a
   /// crash is reported as a violation of the property "assertion". Returns false if the search must
   /// stop.
-  std::function<bool(std::span<const Recipe> recipes, CoverageMap& reached,
+  std::function<bool(std::span<const Recipe> recipes, CoverageMap& covered_states,
                      const ReportCallback& on_report)>
       run;
 };
@@ -49,7 +49,9 @@ struct HuntStatistics {
   std::vector<Recipe> corpus_entries;  // the worlds that found new coverage
   std::vector<FailureGroup> failures;
   std::vector<HuntPlanner::Method> methods;
-  [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }
+  [[nodiscard]] u64 total_coverage_states() const {
+    return states[0] + states[1] + states[2] + states[3];
+  }
 };
 
 /// Searches for failing worlds, and updates the statistics in `hunt_stats` after each run.

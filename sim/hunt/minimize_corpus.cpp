@@ -42,8 +42,9 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
     const auto [cached_coverage_per_cost, world_index] = queue.top();
     queue.pop();
     const Candidate& candidate = candidates[world_index];
-    const u64 line = print(worlds[world_index]).size() + 1;
-    if (result.work + candidate.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
+    const u64 line_bytes = print(worlds[world_index]).size() + 1;
+    if (result.work + candidate.work > kCorpusWorkMax || bytes + line_bytes > kCorpusBytesMax)
+      continue;
     if (const u64 coverage_per_cost = candidate.coverage_per_cost(covered);
         coverage_per_cost != cached_coverage_per_cost) {
       if (coverage_per_cost != 0) queue.emplace(coverage_per_cost, world_index);
@@ -51,7 +52,7 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
     }
     result.corpus.push_back(worlds[world_index]);
     result.work += candidate.work;
-    bytes += line;
+    bytes += line_bytes;
     for (std::size_t signal = 0; signal < covered.size(); ++signal) {
       result.states[signal] += count_uncovered_bits(candidate.states[signal], covered[signal]);
       for (std::size_t at = 0; at < candidate.states[signal].size(); ++at) {

@@ -41,7 +41,8 @@ constexpr u64 kFaultsAfterForkMsMax = 3'999;
 
 std::vector<std::string_view> method_names() {
   std::vector<std::string_view> names{kSeedMethod, kForkMethod, kFaultMethod};
-  for (const MutationOperator& row : mutation_operators()) names.push_back(row.name);
+  for (const MutationOperator& mutation_operator : mutation_operators())
+    names.push_back(mutation_operator.name);
   return names;
 }
 
@@ -119,7 +120,7 @@ void HuntPlanner::fork(const CorpusEntry& parent, bool with_fault, Recipe& child
   std::erase_if(child.forks,
                 [&](const scenario::ForkPoint& candidate) { return candidate.event > event; });
   if (child.forks.size() == Recipe::kMutationsOrForksMax) child.forks.pop_back();
-  with_fault = with_fault && !swarm::needs_steady_leader(options_of(target_, child));
+  with_fault = with_fault && !swarm::needs_stable_leader(options_of(target_, child));
   child.forks.push_back(
       {event, draw_random_seed() % kForkSeedCount, with_fault ? fork_point.node : 0});
   const Duration remaining_fault_time = milliseconds(
@@ -144,12 +145,13 @@ HuntPlanner::Plan HuntPlanner::plan() {
   }
   const CorpusEntry& parent = draw_parent(entries);
   Recipe child = parent.recipe;
-  const auto row = std::ranges::find(mutation_operators(), method.name, &MutationOperator::name);
-  if (row == mutation_operators().end()) {
+  const auto mutation_operator =
+      std::ranges::find(mutation_operators(), method.name, &MutationOperator::name);
+  if (mutation_operator == mutation_operators().end()) {
     fork(parent, method.name == kFaultMethod, child);
   } else {
     if (child.changes.size() == Recipe::kMutationsOrForksMax) child.changes.pop_back();
-    child.changes.push_back({row->letter, draw_random_seed()});
+    child.changes.push_back({mutation_operator->letter, draw_random_seed()});
     child.forks.clear();
     child.fault_phase_end_ms = 0;
   }

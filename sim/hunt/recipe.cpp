@@ -41,11 +41,11 @@ void reduce_faults(u32 number, WorldOptions& options) {
 
 /// Randomizes many node limits and workload settings at once, keeping the faults.
 void reconfigure(u32 number, WorldOptions& options) {
-  WorldOptions other = options;
-  swarm::resample_options(number, {1, 2}, other);
-  const NodeBounds& bounds = other.node;
+  WorldOptions resampled = options;
+  swarm::resample_options(number, {1, 2}, resampled);
+  const NodeBounds& bounds = resampled.node;
   if (number % 3 != 0) static_cast<NodeBounds&>(options.node) = bounds;
-  if (number % 3 != 1) options.workload = other.workload;
+  if (number % 3 != 1) options.workload = resampled.workload;
 }
 
 void add_profile(u32 number, WorldOptions& options) {
@@ -58,8 +58,8 @@ void compress_time(u32 /*number*/, WorldOptions& options) {
   options.chaos = options.chaos / 2;
   options.workload.think_mean = options.workload.think_mean / 2;
   FaultOptions& faults = options.faults;
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (faults.*row.every > milliseconds(50)) faults.*row.every = faults.*row.every / 2;
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    if (faults.*spec.every > milliseconds(50)) faults.*spec.every = faults.*spec.every / 2;
   }
   for (Duration* length : {&faults.down_mean, &faults.cut_mean, &faults.pause_mean,
                            &faults.stall_mean, &faults.disk_full_mean}) {
@@ -76,8 +76,8 @@ constexpr auto kMutationOperators =
                                      {'d', "condense", compress_time}});
 
 const MutationOperator* find_mutation(char letter) {
-  const auto* const row = std::ranges::find(kMutationOperators, letter, &MutationOperator::letter);
-  return row == kMutationOperators.end() ? nullptr : row;
+  const auto* const spec = std::ranges::find(kMutationOperators, letter, &MutationOperator::letter);
+  return spec == kMutationOperators.end() ? nullptr : spec;
 }
 
 /// Consumes a one-character prefix and the number after it. Returns 0 if there is no number.

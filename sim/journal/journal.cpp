@@ -35,29 +35,29 @@ void serialize_header(Archive& archive, JournalHeader& head) {
   if constexpr (Archive::kIsLoading) {  // Headers written by older builds end here.
     head.options.repairs = head.options.reserves = head.options.copies_hints = false;
     head.options.agrees_on_time = head.options.records_log_end = false;
-    if (archive.ended()) return;
+    if (archive.at_end()) return;
   }
   serialize(archive, head.options.repairs);
   serialize(archive, head.options.reserves);
   serialize(archive, head.options.scrub_interval);
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.copies_hints);
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.clears_suspected_divergence);
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.joins);
   serialize(archive, head.options.leases);
   serialize(archive, head.options.drift_ppm_max);
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.agrees_on_time);
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.joint_changes);
   auto bounds = static_cast<u32>(kBoundRows.size());
   serialize(archive, bounds);
   for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
     serialize(archive, head.options.bounds.*kBoundRows[at].field.member);
   }
-  if (archive.ended()) return;
+  if (archive.at_end()) return;
   serialize(archive, head.options.records_log_end);
 }
 
@@ -86,7 +86,7 @@ struct InputSerializer {
   void operator()(node::PeerDown& input) { serialize_all(input.peer, input.epoch); }
   void operator()(node::ClientRequest& input) {
     serialize_all(input.client, input.request, input.command);
-    if (archive.ended()) return;  // Records written by older builds end here.
+    if (archive.at_end()) return;  // Records written by older builds end here.
     serialize_all(input.more_requests_follow);
   }
   void operator()(node::ClientGone& input) { serialize_all(input.client); }
@@ -153,10 +153,10 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   std::vector<Bytes> records;
   while (rest.size() >= kJournalRecordHeaderBytes) {
     const auto size = trace::loaded<u32>(rest.data());
-    const auto check = trace::loaded<u32>(rest.data() + sizeof size);
+    const auto stored_checksum = trace::loaded<u32>(rest.data() + sizeof size);
     if (size == 0) break;
     const Bytes after = rest.subspan(kJournalRecordHeaderBytes);
-    if (size > after.size() || record_checksum(after.first(size)) != check) {
+    if (size > after.size() || record_checksum(after.first(size)) != stored_checksum) {
       read->damage_ = Damage{.at = read->file_.size() - rest.size(), .bytes = rest.size()};
       break;
     }

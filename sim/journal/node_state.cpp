@@ -15,7 +15,7 @@ bool load(Bytes saved, node::Node& node) {
   Loader loader{saved, node.options()};
   serialize(loader, const_cast<node::Parts&>(node.parts()));  // `node` is not const.
   const_cast<machine::Machine&>(node.replica().machine()).set_bounds(node.options().bounds);
-  return !loader.failed() && loader.ended();
+  return !loader.failed() && loader.at_end();
 }
 
 }  // namespace snowflk::sim::journal

@@ -24,7 +24,7 @@ T unpack(std::string_view bytes) {
   sim::journal::Loader loader{as_bytes(bytes), default_options};
   T result;
   serialize(loader, result);
-  SNOWFLK_ASSERT(!loader.failed() && loader.ended());
+  SNOWFLK_ASSERT(!loader.failed() && loader.at_end());
   return result;
 }
 

@@ -38,7 +38,7 @@ class Saver {
     return count;
   }
   /// Always false. Exists so that code shared with `Loader` can test for the end of the input.
-  static bool ended() { return false; }
+  static bool at_end() { return false; }
 
  private:
   std::vector<std::byte>& out_;
@@ -57,9 +57,9 @@ class Loader {
   Bytes borrow(u64 size) {
     if (size > remaining_.size()) failed_ = true;
     if (failed_) return {};
-    const Bytes taken = remaining_.first(size);
+    const Bytes borrowed = remaining_.first(size);
     remaining_ = remaining_.subspan(size);
-    return taken;
+    return borrowed;
   }
   /// Reads an element count. Every element takes at least one byte, so a count above the remaining
   /// size is an error.
@@ -71,7 +71,7 @@ class Loader {
   }
   void fail() { failed_ = true; }
   [[nodiscard]] bool failed() const { return failed_; }
-  [[nodiscard]] bool ended() const { return remaining_.empty(); }
+  [[nodiscard]] bool at_end() const { return remaining_.empty(); }
 
   template <class T>
   [[nodiscard]] T make_default() const {

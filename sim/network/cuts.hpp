@@ -40,12 +40,12 @@ class Cuts {
     for (const Cut& cut : cuts) cuts_.push_back({last_cut_handle_, cut});
     return last_cut_handle_;
   }
-  void remove(u64 number) {
-    std::erase_if(cuts_, [&](const ActiveCut& cut) { return cut.number == number; });
+  void remove(u64 active_cut_id) {
+    std::erase_if(cuts_, [&](const ActiveCut& cut) { return cut.active_cut_id == active_cut_id; });
   }
   /// Reopens one direction of one link, overriding every cut. Other links are unaffected.
   void open(NodeId from, NodeId to) {
-    std::vector<ActiveCut> split;
+    std::vector<ActiveCut> single_link_cuts;
     for (const ActiveCut& active : cuts_) {
       for (u32 a = 0; a < kNodesMax; ++a) {
         for (u32 b = 0; b < kNodesMax; ++b) {
@@ -55,15 +55,16 @@ class Cuts {
                                       (active.cut.to >> a & 1) != 0;
           if (!covers_forward && !covers_reverse) continue;
           if (a + 1 == from.value && b + 1 == to.value) continue;
-          split.push_back({active.number, Cut{.from = 1U << a,
-                                              .to = 1U << b,
-                                              .both_ways = false,
-                                              .state = active.cut.state,
-                                              .only_frame_kind = active.cut.only_frame_kind}});
+          single_link_cuts.push_back(
+              {active.active_cut_id, Cut{.from = 1U << a,
+                                         .to = 1U << b,
+                                         .both_ways = false,
+                                         .state = active.cut.state,
+                                         .only_frame_kind = active.cut.only_frame_kind}});
         }
       }
     }
-    cuts_ = std::move(split);
+    cuts_ = std::move(single_link_cuts);
   }
   void clear() { cuts_.clear(); }
   [[nodiscard]] bool empty() const { return cuts_.empty(); }
@@ -91,11 +92,11 @@ class Cuts {
 
  private:
   struct ActiveCut {
-    u64 number = 0;
+    u64 active_cut_id = 0;
     Cut cut;
-    SNOWFLK_STATE(number, cut);
+    SNOWFLK_STATE(active_cut_id, cut);
   };
-  static bool has(u32 set, NodeId node) { return (set >> (node.value - 1) & 1) != 0; }
+  static bool has(u32 node_mask, NodeId node) { return (node_mask >> (node.value - 1) & 1) != 0; }
   static bool cut_covers_link(const Cut& cut, NodeId from, NodeId to) {
     if (has(cut.from, from) && has(cut.to, to)) return true;
     return cut.both_ways && has(cut.from, to) && has(cut.to, from);

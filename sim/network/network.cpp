@@ -108,8 +108,8 @@ void Network::send_immediately(NodeId from, NodeId to, Bytes frame, Schedule& sc
                                EventId cause, const FrameCorruption& corruption) {
   counters_.sent += 1;
   const u64 slot = store(from, to, frame, cause);
-  if (corruption.flipped && !frame.empty()) {
-    flip(messages_[slot], *corruption.flipped % (frame.size() * 8));
+  if (corruption.bit_to_flip && !frame.empty()) {
+    flip(messages_[slot], *corruption.bit_to_flip % (frame.size() * 8));
   }
   messages_[slot].impossible = corruption.impossible;
   schedule.push_immediate(ScheduledEvent{.at = schedule.now(),

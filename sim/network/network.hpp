@@ -69,7 +69,7 @@ struct NetworkCounters {
 
 /// Corruption to apply to a frame in flight.
 struct FrameCorruption {
-  std::optional<u64> flipped;  // bit to flip, modulo the frame's length in bits
+  std::optional<u64> bit_to_flip;  // bit to flip, modulo the frame's length in bits
   // protocol-violating message to substitute, if applicable
   ForgedMessage impossible = ForgedMessage::none;
 };

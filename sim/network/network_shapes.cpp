@@ -4,9 +4,9 @@ namespace snowflk::sim {
 namespace {
 
 u32 node_mask_of_ids(std::span<const u8> ids) {
-  u32 set = 0;
-  for (const u8 id : ids) set |= 1U << (id - 1);
-  return set;
+  u32 node_mask = 0;
+  for (const u8 id : ids) node_mask |= 1U << (id - 1);
+  return node_mask;
 }
 
 std::vector<Cut> bridge(std::span<const u8> order) {

@@ -30,7 +30,7 @@ Streams::Streams(u64 seed, u32 nodes, const NetworkOptions& options)
   SNOWFLK_ASSERT(pairs_.size() < (1U << kPairBits));
 }
 
-u64 Streams::pair_of(NodeId a, NodeId b) const {
+u64 Streams::pair_index_of(NodeId a, NodeId b) const {
   const u64 first = std::min(a.value, b.value);
   const u64 second = std::max(a.value, b.value);
   SNOWFLK_ASSERT(first >= 1);
@@ -45,7 +45,7 @@ Streams::NodePair Streams::endpoints_of_token(u64 token) const {
 }
 
 bool Streams::stream_is_up(NodeId first, NodeId second) const {
-  return pairs_[pair_of(first, second)].stream_is_up;
+  return pairs_[pair_index_of(first, second)].stream_is_up;
 }
 
 // ---- Connecting -----------------------------------------------------------------------------
@@ -132,7 +132,7 @@ bool Streams::down(NodeId node, u64 token, StreamDown& event, Schedule& schedule
 
 void Streams::break_connection(NodeId first, NodeId second, BreakKind kind, Schedule& schedule,
                                EventId cause) {
-  const u64 index = pair_of(first, second);
+  const u64 index = pair_index_of(first, second);
   Pair& pair = pairs_[index];
   if (!pair.stream_is_up) return;
   disconnect(pair);
@@ -168,7 +168,7 @@ void Streams::crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cau
 }
 
 void Streams::start_partition_timeout(NodeId from, NodeId to, Schedule& schedule, EventId cause) {
-  const u64 index = pair_of(from, to);
+  const u64 index = pair_index_of(from, to);
   Pair& pair = pairs_[index];
   if (!pair.stream_is_up || manually_scheduled_) return;
   schedule.push(ScheduledEvent{.at = schedule.now() + geometric(pair.delay, kPartitionTimeoutMean),
@@ -185,7 +185,7 @@ void Streams::on_partition_timeout(u64 token, bool still_cut, Schedule& schedule
 }
 
 void Streams::reopen(NodeId from, NodeId to, Schedule& schedule) {
-  Pair& pair = pairs_[pair_of(from, to)];
+  Pair& pair = pairs_[pair_index_of(from, to)];
   Endpoint& end = endpoint_of(pair, to);
   for (const u64 slot : end.held_back_slots) {
     schedule.push_immediate(ScheduledEvent{.at = schedule.now(),
@@ -220,7 +220,7 @@ void Streams::hold(bool held, Schedule& schedule, EventId cause) {
 
 bool Streams::notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Schedule& schedule,
                          EventId cause) {
-  const u64 index = pair_of(node, peer);
+  const u64 index = pair_index_of(node, peer);
   Pair& pair = pairs_[index];
   const Endpoint& end = endpoint_of(pair, node);
   if (end.notified_up == up) return false;
@@ -247,7 +247,7 @@ bool Streams::notify_now(NodeId node, NodeId peer, bool up, bool can_connect, Sc
 
 SendResult Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
                          EventId cause) {
-  Pair& pair = pairs_[pair_of(from, to)];
+  Pair& pair = pairs_[pair_index_of(from, to)];
   if (!pair.stream_is_up || pair.epoch != epoch) {
     return SendResult{.fate = SendOutcome::cut, .copies = 0};
   }
@@ -267,7 +267,7 @@ SendResult Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedul
 
 void Streams::send_immediately(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
                                EventId cause) {
-  const Pair& pair = pairs_[pair_of(from, to)];
+  const Pair& pair = pairs_[pair_index_of(from, to)];
   if (!pair.stream_is_up || pair.epoch != epoch) return;
   schedule.push_immediate(ScheduledEvent{.at = schedule.now(),
                                          .cause = cause,
@@ -292,13 +292,13 @@ u64 Streams::store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause
 
 bool Streams::has_earlier_held_messages(u64 slot) const {
   const Message& message = messages_[slot];
-  const Pair& pair = pairs_[pair_of(message.from, message.to)];
+  const Pair& pair = pairs_[pair_index_of(message.from, message.to)];
   return !(message.to == pair.ends.first ? pair.first : pair.second).held_back_slots.empty();
 }
 
 Message* Streams::handle_arrival(u64 slot, bool open) {
   Message& message = messages_[slot];
-  Pair& pair = pairs_[pair_of(message.from, message.to)];
+  Pair& pair = pairs_[pair_index_of(message.from, message.to)];
   Endpoint& end = endpoint_of(pair, message.to);
   if (!pair.stream_is_up || pair.epoch != message.epoch || !end.notified_up) {
     release(slot);

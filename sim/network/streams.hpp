@@ -109,7 +109,7 @@ class Streams {
     SNOWFLK_STATE(ends, epoch, stream_is_up, connect_pending, first, second, delay);
   };
 
-  [[nodiscard]] u64 pair_of(NodeId a, NodeId b) const;
+  [[nodiscard]] u64 pair_index_of(NodeId a, NodeId b) const;
   static Endpoint& endpoint_of(Pair& pair, NodeId node) {
     return node == pair.ends.first ? pair.first : pair.second;
   }

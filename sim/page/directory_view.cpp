@@ -56,7 +56,7 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
   }
   // Numbered files are append-only, so only a repair overwrites their bytes.
   const bool overwrites =
-      host.node->activity().repairing || !bitcask::is_numbered(finished_op->file.kind);
+      host.node->activity().repairing || !bitcask::uses_shared_file_numbers(finished_op->file.kind);
   return (overwrites && mark_repaired(finished_op->file)) || changed;
 }
 

@@ -62,8 +62,8 @@ void read_message(Bytes bytes, Event& event) {
   });
 }
 
-bool is_housekeeping(Bytes frame) {
-  return std::ranges::count(kHousekeepingMessageNames,
+bool is_background_message(Bytes frame) {
+  return std::ranges::count(kBackgroundMessageNames,
                             name_of(peek_kind(frame).value_or(wire::FrameKind{}))) != 0;
 }
 
@@ -113,7 +113,7 @@ void MessageTracker::record_newly_held_messages(const World& world, PageData& da
     last_held_number_ = held.number;
     HeldMessageRow row{row_of_frame(world, held.from, held.to, held.bytes, data), data.events(),
                        data.note()};
-    row.event = page_event(held.cause);
+    row.event = report_event_number(held.cause);
     currently_held_[held.number] = {held_rows_.size(), frame_hash(held.bytes)};
     held_rows_.push_back(row);
     if (const auto sent_message = find(row, frame_hash(held.bytes));
@@ -146,7 +146,7 @@ void MessageTracker::update_held_messages(const World& world, PageData& data) {
 void MessageTracker::end(const World& world, PageData& data) {
   for (const auto* slots :
        {&world.links().network().messages(), &world.links().streams().messages()}) {
-    for (const u64 slot : slots->taken()) {
+    for (const u64 slot : slots->slots_in_use()) {
       const Message& message = (*slots)[slot];
       const MessageRow row{.event = number(message.cause.value),
                            .to = data.lane(message.to),
@@ -166,7 +166,7 @@ void MessageTracker::end_probe(VirtualTime now) {
   }
 }
 
-u32 MessageTracker::page_event(EventId id) const {
+u32 MessageTracker::report_event_number(EventId id) const {
   if (id.value < first_probe_event_) return number(id.value);
   const auto found = probe_events_.find(id.value);
   return found == probe_events_.end() ? 0 : found->second;

@@ -14,7 +14,7 @@ namespace snowflk::sim::page {
 // The live view of a real cluster also uses the next three functions.
 /// Parses a frame and fills in the message type, reply result and entry count of `event`.
 void read_message(Bytes bytes, Event& event);
-bool is_housekeeping(Bytes frame);
+bool is_background_message(Bytes frame);
 /// The names of all message types, for PageNames::messages.
 std::vector<std::string_view> message_names();
 
@@ -37,7 +37,7 @@ class MessageTracker {
   /// Marks the probe's messages that are still in flight at `now`.
   void end_probe(VirtualTime now);
   /// The number of an event in the report, or 0 if it is not shown.
-  [[nodiscard]] u32 page_event(EventId id) const;
+  [[nodiscard]] u32 report_event_number(EventId id) const;
 
  private:
   struct SentMessage : UndeliveredMessageRow {

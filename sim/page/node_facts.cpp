@@ -78,7 +78,7 @@ NodeDisplayState display_state_of(const World& world, NodeId node, const PageDat
   set_activity_flag(host.disk.is_full(), Work::filled, display_state);
   set_activity_flag(host.disk.ignores_syncs(), Work::lies, display_state);
   const Instant lease = lease_end(host.node->raft(), host.clock.monotonic(world.now()));
-  if (lease != kLongAgo) {
+  if (lease != kDistantPast) {
     display_state.lease = clamp_ms_to_u32(host.clock.when(lease, world.now()).value / 1'000'000);
   }
   return display_state;
@@ -97,7 +97,7 @@ NodeDisplayState display_state_of(const raft::Raft* raft, const NodeStatus& stat
 /// The lease ends when too few voters' lease grants remain for a majority. A sole voter's lease
 /// never ends.
 Instant lease_end(const raft::Raft* raft, Instant now) {
-  if (raft == nullptr || !raft->has_lease(now)) return kLongAgo;
+  if (raft == nullptr || !raft->has_lease(now)) return kDistantPast;
   Instant end = kNever;
   for (const raft::Member& member : raft->configuration().members()) {
     const Instant grant_expiry = raft->progress(member.id).promised_until;

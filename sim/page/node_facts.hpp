@@ -14,8 +14,8 @@ NodeDisplayState display_state_of(const World& world, NodeId node, const PageDat
 /// Returns the state of a real node. The lease is not filled in.
 NodeDisplayState display_state_of(const raft::Raft* raft, const NodeStatus& status,
                                   story::DisplayRole standing);
-/// Returns when the leader lease held at `now` expires, or kLongAgo if there is no lease or `raft`
-/// is null.
+/// Returns when the leader lease held at `now` expires, or kDistantPast if there is no lease or
+/// `raft` is null.
 Instant lease_end(const raft::Raft* raft, Instant now);
 
 /// Returns the node's keys, or none if it is down or has more than kKeysShown.

@@ -54,7 +54,7 @@ class ColumnPacker {
       for (const Row& row : rows) column.push_back(row.*field.member);
       add(prefix + std::string{field.name}, column);
     };
-    with_fields<Row>([&](const auto&... field) { (add_column(field), ...); });
+    apply_to_fields<Row>([&](const auto&... field) { (add_column(field), ...); });
   }
   /// Adds a column for each field of `Row`, with the rows of all nodes concatenated.
   template <class Row>
@@ -253,7 +253,7 @@ std::string PageData::pack(std::string_view header_fields, const PageNames& name
   if (!header_fields.empty()) (header_json += ',') += header_fields;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);
-  write_names(json, "housekeeping", kHousekeepingMessageNames);
+  write_names(json, "housekeeping", kBackgroundMessageNames);
   write_names(json, "standings", story::DisplayRole::leader);
   write_names(json, "fates", SendOutcome::held);
   write_names(json, "outcomes", Outcome::unknown);

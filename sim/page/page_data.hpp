@@ -35,7 +35,7 @@ enum class Answer : u8 { none, granted, refused, opaque };
 enum class EventImportance : u8 { notable, quiet, routine };
 
 /// Background status messages that are not part of any election, write, read or repair.
-inline constexpr auto kHousekeepingMessageNames = std::to_array<std::string_view>(
+inline constexpr auto kBackgroundMessageNames = std::to_array<std::string_view>(
     {"introduction", "directories", "ping", "room", "compare", "compare_reply", "compared",
      "acknowledged", "replicates", "report", "type_version", "clock_reading", "clock_probe"});
 

@@ -42,7 +42,7 @@ EventImportance importance_of(const StepRecord& record, const Event& event) {
   if (!record.effects->events.empty() || event.answer == Answer::refused) {
     return EventImportance::notable;
   }
-  return is_housekeeping(record.bytes) ? EventImportance::routine : EventImportance::quiet;
+  return is_background_message(record.bytes) ? EventImportance::routine : EventImportance::quiet;
 }
 
 }  // namespace
@@ -66,7 +66,7 @@ void ReportCollector::event(const World& world, const StepRecord& record) {
               .kind = kind_of(record.what),
               .text = event_text(world, record)};
   if (first_probe_event_ != 0) {
-    const u32 cause = messages_.page_event(record.cause);
+    const u32 cause = messages_.report_event_number(record.cause);
     if (cause != 0) event.before = data_.events() + 1 - cause;
   } else if (record.cause.value != 0) {
     event.before = number(record.event.value - record.cause.value);

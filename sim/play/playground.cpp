@@ -128,9 +128,10 @@ Playground::ReportOrError Playground::apply_steps_at(const std::string& text,
   }
   const auto new_steps = scenario::parse_json(steps);
   if (!new_steps) return std::unexpected{new_steps.error().text};
-  ViewerPosition clamped = position;
-  clamped.microseconds = std::min(position.microseconds, static_cast<u64>(end_time_.value) / 1000);
-  std::vector<std::string> script = steps_until(*scenario_, step_boundaries_, clamped);
+  ViewerPosition clamped_position = position;
+  clamped_position.microseconds =
+      std::min(position.microseconds, static_cast<u64>(end_time_.value) / 1000);
+  std::vector<std::string> script = steps_until(*scenario_, step_boundaries_, clamped_position);
   const std::size_t first_new_step = script.size();
   for (const scenario::Value& step : new_steps->items) script.push_back(json_of(step));
   script.push_back(run_step(kLookahead));

@@ -16,8 +16,8 @@ u64 event_count_of(const ReportedRun& run) { return run.state.world.counters().e
 
 void add_step_boundary(ReportedRun& run) {
   const World& world = run.state.world;
-  const auto is_enabled = [&](const FaultClassSpec& row) {
-    return world.faults().enabled(row.kind);
+  const auto is_enabled = [&](const FaultClassSpec& spec) {
+    return world.faults().enabled(spec.kind);
   };
   run.step_boundaries.push_back({.at = world.now(),
                                  .events = run.page.data().events(),
@@ -96,10 +96,12 @@ void Rerun::take_checkpoint(const ReportedRun& run) {
   const u64 last = checkpoints_.empty() ? 0 : event_count_of(*checkpoints_.back());
   if (event_count_of(run) < last + kEventsPerCheckpoint) return;
   if (checkpoints_.size() == kRerunCheckpointsMax) {
-    const auto gap = [](auto at) { return event_count_of(*at[1]) - event_count_of(*at[-1]); };
+    const auto events_between_neighbours = [](auto at) {
+      return event_count_of(*at[1]) - event_count_of(*at[-1]);
+    };
     auto closest = checkpoints_.begin() + 1;
     for (auto at = closest; at != checkpoints_.end() - 2; ++at) {
-      if (gap(at) < gap(closest)) closest = at;
+      if (events_between_neighbours(at) < events_between_neighbours(closest)) closest = at;
     }
     checkpoints_.erase(closest);
   }

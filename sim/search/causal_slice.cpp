@@ -31,7 +31,7 @@ class CauseGraph final : public scenario::Watcher {
     if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
       input.sent_in_event = record.cause;
       const bool is_new =
-          received_.emplace(frame->from, record.node, frame_hash(record.bytes)).second;
+          received_frames_.emplace(frame->from, record.node, frame_hash(record.bytes)).second;
       if (!is_new && !is_change) input.idle = IdleInput::repeated_message;
     } else if (std::holds_alternative<DeadlineReached>(record.what) && !is_change) {
       input.idle = IdleInput::timer;
@@ -39,20 +39,21 @@ class CauseGraph final : public scenario::Watcher {
     inputs_.push_back(input);
   }
 
-  /// The steps on which the final state of the nodes in the mask `observed` does not depend. The
-  /// node of the last input is always observed. Inputs up to the level `ignored` count only for the
-  /// messages that they send.
-  [[nodiscard]] std::vector<std::size_t> needless_steps(u32 observed,
-                                                        std::optional<IdleInput> ignored) const {
+  /// The steps on which the final state of the nodes in the mask `observed_node_mask` does not
+  /// depend. The node of the last input is always observed. Inputs up to the level
+  /// `max_ignored_input` count only for the messages that they send.
+  [[nodiscard]] std::vector<std::size_t> needless_steps(
+      u32 observed_node_mask, std::optional<IdleInput> max_ignored_input) const {
     if (inputs_.empty()) return {};
     std::set<EventId> causes{inputs_.back().event};
     std::map<std::size_t, bool> is_needed;  // by step
     for (const NodeInput& input : inputs_ | std::views::reverse) {
-      const bool matters = causes.contains(input.event) ||
-                           ((observed & node_mask_of(input.node)) != 0 && input.idle > ignored);
-      is_needed[input.step] |= matters;
-      if (!matters) continue;
-      observed |= node_mask_of(input.node);
+      const bool affects_failure =
+          causes.contains(input.event) ||
+          ((observed_node_mask & node_mask_of(input.node)) != 0 && input.idle > max_ignored_input);
+      is_needed[input.step] |= affects_failure;
+      if (!affects_failure) continue;
+      observed_node_mask |= node_mask_of(input.node);
       causes.insert(input.sent_in_event);
     }
     std::vector<std::size_t> steps;
@@ -71,21 +72,21 @@ class CauseGraph final : public scenario::Watcher {
     IdleInput idle = IdleInput::none;
   };
   std::vector<NodeInput> inputs_;
-  std::set<std::tuple<NodeId, NodeId, u64>> received_;  // sender, receiver and hash
+  std::set<std::tuple<NodeId, NodeId, u64>> received_frames_;  // sender, receiver and hash
   scenario::RunState run_;
 };
 
-using StepCuts = std::vector<std::vector<std::size_t>>;
+using RemovableStepSets = std::vector<std::vector<std::size_t>>;
 
 /// Returns sets of steps to try removing, the most aggressive first. A checker may compare nodes
 /// that never communicated, so each cut is also tried with all nodes observed.
-StepCuts cuts_of(const RecordedRun& recording) {
+RemovableStepSets removable_step_sets(const RecordedRun& recording) {
   const CauseGraph graph{recording};
-  StepCuts cuts;
-  for (const auto ignored : std::array<std::optional<IdleInput>, 3>{
+  RemovableStepSets cuts;
+  for (const auto max_ignored_input : std::array<std::optional<IdleInput>, 3>{
            IdleInput::timer, IdleInput::repeated_message, std::nullopt}) {
-    for (const u32 observed : {0U, ~0U}) {
-      auto cut = graph.needless_steps(observed, ignored);
+    for (const u32 observed_node_mask : {0U, ~0U}) {
+      auto cut = graph.needless_steps(observed_node_mask, max_ignored_input);
       if (!cut.empty() && std::ranges::count(cuts, cut) == 0) cuts.push_back(std::move(cut));
     }
   }
@@ -96,11 +97,11 @@ StepCuts cuts_of(const RecordedRun& recording) {
 
 void slice_by_causes(ShrinkState& best) {
   best.begin("removing steps unrelated to the failure");
-  StepCuts cuts;
+  RemovableStepSets cuts;
   best.context().run_each(
-      1, [&](u64) { return pack(cuts_of(*best)); },
+      1, [&](u64) { return pack(removable_step_sets(*best)); },
       [&](const SeedResult& result) {
-        if (result.status == RunStatus::finished) cuts = unpack<StepCuts>(result.text);
+        if (result.status == RunStatus::finished) cuts = unpack<RemovableStepSets>(result.text);
         return false;
       });
   best.adopt_first_reproducing(cuts.size(), [&](u64 index) {

@@ -75,20 +75,21 @@ class CrashPointTester final : public scenario::BranchExplorer {
       : points_(points), limits_(limits), before_run_(before_run) {}
 
   bool before_event(const RunState& run, VirtualTime limit, bool scripted_only) override {
-    while (next_ < points_.size() && points_[next_].event == run.world.counters().events + 1) {
+    while (next_point_index_ < points_.size() &&
+           points_[next_point_index_].event == run.world.counters().events + 1) {
       if (!try_crash_point(run, limit, scripted_only)) return true;  // The event is not due yet.
       if (result_.first_violation) return false;
       result_.counts.points += 1;
-      next_ += 1;
+      next_point_index_ += 1;
     }
-    return next_ < points_.size();
+    return next_point_index_ < points_.size();
   }
   [[nodiscard]] CrashTestResult take() { return std::move(result_); }
 
  private:
   /// Tries every kind of crash at the next point. Returns false if its event is not due yet.
   bool try_crash_point(const RunState& run, VirtualTime limit, bool scripted_only) {
-    CrashPoint point = points_[next_];
+    CrashPoint point = points_[next_point_index_];
     if (!try_fork(run, limit, scripted_only, point)) return false;
     point.crash = CrashKind::machine;
     const auto try_keep_mask = [&](std::string keep) {
@@ -129,7 +130,7 @@ class CrashPointTester final : public scenario::BranchExplorer {
       scripted_only ? fork.run_scripted_events() : fork.advance(limit);
       if (fork.world.counters().events == before) return false;
     }
-    unsynced_count_ = fork.world.host(point.node).disk.counters().choices;
+    unsynced_count_ = fork.world.host(point.node).disk.counters().unsynced_change_count;
     finish(fork);
     result_.counts.forks += 1;
     result_.counts.events += fork.world.counters().events - run.world.counters().events;
@@ -142,7 +143,7 @@ class CrashPointTester final : public scenario::BranchExplorer {
   std::span<const CrashPoint> points_;
   CrashLimits limits_;
   const std::function<void(const CrashPoint&)>& before_run_;
-  std::size_t next_ = 0;
+  std::size_t next_point_index_ = 0;
   u64 unsynced_count_ = 0;
   CrashTestResult result_;
 };

@@ -7,7 +7,7 @@ namespace {
 
 /// Truncates the script to `steps` steps, after which all faults are healed and the cluster is
 /// given time to converge.
-RecordedRun healed_after(const RecordedRun& recording, std::size_t steps) {
+RecordedRun truncate_and_heal(const RecordedRun& recording, std::size_t steps) {
   RecordedRun healed = without_steps(recording, steps, recording.scenario.script.size());
   healed.scenario.heal = true;
   return healed;
@@ -27,7 +27,8 @@ Explanation explain(const RecordedRun& recording, const Failure& failure, Search
   }
   context.pass = "healing faults after each step";
   for (std::size_t at = 0; at < steps && explanation.failure_inevitable_from == SIZE_MAX; ++at) {
-    const AttemptResult attempt_result = run_candidate(healed_after(recording, at + 1), context);
+    const AttemptResult attempt_result =
+        run_candidate(truncate_and_heal(recording, at + 1), context);
     if (attempt_result.failure.is_same_failure(failure)) explanation.failure_inevitable_from = at;
   }
   return explanation;

@@ -32,15 +32,17 @@ SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
   SeedExplanation explanation;
   context.pass = "rerunning without each fault class";
   for (const FaultSource& source : fault_sources()) {
-    const auto reduced = without(options, source);
-    if (!reduced) continue;
-    const AttemptResult attempt_result = run_candidate(RecordedRun{scenario, *reduced}, context);
+    const auto reduced_options = without(options, source);
+    if (!reduced_options) continue;
+    const AttemptResult attempt_result =
+        run_candidate(RecordedRun{scenario, *reduced_options}, context);
     if (context.stopped()) return explanation;
     explanation.without.push_back({.name = source.name, .failure = attempt_result.failure});
   }
   const WorldOptions sufficient_faults = simpler_options(scenario, options, failure, context);
-  for (const FaultSource& kept : fault_sources()) {
-    if (without(sufficient_faults, kept)) explanation.sufficient_faults.push_back(kept.name);
+  for (const FaultSource& fault_source : fault_sources()) {
+    if (without(sufficient_faults, fault_source))
+      explanation.sufficient_faults.push_back(fault_source.name);
   }
   context.pass = "shorter fault injection";
   explanation.failure_inevitable_from =

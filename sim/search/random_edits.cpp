@@ -51,18 +51,19 @@ class RandomEdit {
   /// Replaces deliveries with one `exchange` step, which delivers messages among its nodes until
   /// none is left. Up to two random nodes are excluded.
   void exchange() {
-    std::vector<u32> excluded;
-    for (i64 remaining = below(3); remaining > 0; --remaining) excluded.push_back(random_node());
+    std::vector<u32> excluded_nodes;
+    for (i64 remaining = below(3); remaining > 0; --remaining)
+      excluded_nodes.push_back(random_node());
     Step exchange_step{Verb::exchange};
     for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
-      if (std::ranges::count(excluded, node) == 0) {
+      if (std::ranges::count(excluded_nodes, node) == 0) {
         exchange_step.nodes.push_back({.number = node, .name = {}});
       }
     }
     if (exchange_step.nodes.size() < 2) return;
     replace(
         [&](const Step& step) {
-          return is_delivery_step(step) && std::ranges::none_of(excluded, [&](u32 node) {
+          return is_delivery_step(step) && std::ranges::none_of(excluded_nodes, [&](u32 node) {
                    return involves_node(step, node);
                  });
         },

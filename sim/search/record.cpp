@@ -165,7 +165,7 @@ std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario&
                                                        const Failure& failure,
                                                        SearchContext& context) {
   context.pass = "recording a schedule";
-  std::vector<RecordedRun> fallbacks;
+  std::vector<RecordedRun> fallback_schedules;
   // Try without scripted disk reads first: most failures do not depend on their timing.
   for (const ReadScheduling reads :
        {ReadScheduling::automatic, ReadScheduling::manual_scheduling}) {
@@ -177,9 +177,9 @@ std::expected<RecordedRun, std::string> record_failure(const scenario::Scenario&
         return *std::move(full_schedule);
       }
     }
-    if (fallbacks.empty()) fallbacks = std::move(candidates);
+    if (fallback_schedules.empty()) fallback_schedules = std::move(candidates);
   }
-  for (const RecordedRun& candidate : fallbacks) {
+  for (const RecordedRun& candidate : fallback_schedules) {
     if (auto reseeded = with_other_seeds(candidate, options, failure, context)) {
       return *std::move(reseeded);
     }

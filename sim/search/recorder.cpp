@@ -112,7 +112,7 @@ void Recorder::event(const World& world, const StepRecord& record) {
   std::visit(add_step, record.what);
   add_node_event(world, record);
   add_disk_damage(world, record);
-  if (reads_ == ReadScheduling::manual_scheduling) track_issued_reads(record);
+  if (read_scheduling_ == ReadScheduling::manual_scheduling) track_issued_reads(record);
 }
 
 /// Records node-level events: crashes, upgrades, wipes, tampering and scripted inputs.
@@ -169,9 +169,9 @@ void Recorder::count_sends(const StepRecord& record) {
         1;
     const MessageKey sent{
         .by = record.event, .from = record.node, .to = send.to, .frame = frame_hash(frame)};
-    ordinals_.try_emplace(sent, count);
+    sequence_numbers_.try_emplace(sent, count);
     if (send.channel == node::Channel::datagram) datagram_kinds_.emplace(frame_name(send.frame));
-    frames_[record.event].emplace_back(send.to, std::move(frame));
+    sent_frames_by_event_[record.event].emplace_back(send.to, std::move(frame));
   }
 }
 
@@ -187,11 +187,12 @@ Step& Recorder::add_link_step(const StepRecord& record, Verb verb, NodeId peer) 
   return step;
 }
 
-// Finds the original frame and the bit that flipped in transit. The result points into `frames_`.
+// Finds the original frame and the bit that flipped in transit. The result points into
+// `sent_frames_by_event_`.
 std::optional<Recorder::FlippedFrame> Recorder::undo_frame_bit_flip(NodeId to, EventId cause,
                                                                     Bytes received_bytes) const {
-  const auto sent = frames_.find(cause);
-  if (sent == frames_.end()) return std::nullopt;
+  const auto sent = sent_frames_by_event_.find(cause);
+  if (sent == sent_frames_by_event_.end()) return std::nullopt;
   for (const auto& [receiver, bytes] : sent->second) {
     if (receiver != to || bytes.size() != received_bytes.size()) continue;
     int flipped = 0;
@@ -221,13 +222,15 @@ void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame
   if (frame.impossible != ForgedMessage::none) message.impossible = name_of(frame.impossible);
   const MessageKey sent{
       .by = record.cause, .from = frame.from, .to = record.node, .frame = message.frame};
-  if (const auto ordinal_entry = ordinals_.find(sent); ordinal_entry != ordinals_.end()) {
+  if (const auto ordinal_entry = sequence_numbers_.find(sent);
+      ordinal_entry != sequence_numbers_.end()) {
     message.ordinal = ordinal_entry->second;
   }
-  const auto [earlier, first] = delivery_step_by_message_.try_emplace(sent, steps_.size() - 1);
+  const auto [previous_delivery, first] =
+      delivery_step_by_message_.try_emplace(sent, steps_.size() - 1);
   if (first) return;
-  steps_[earlier->second].step.verb = Verb::duplicate;
-  earlier->second = steps_.size() - 1;
+  steps_[previous_delivery->second].step.verb = Verb::duplicate;
+  previous_delivery->second = steps_.size() - 1;
 }
 
 void Recorder::add_disk_op(const StepRecord& record, const DiskOpFinished& done) {
@@ -305,7 +308,8 @@ RecordedRun Recorder::recording(const scenario::Scenario& original, const WorldO
   scenario.heal = until_healing;
   scenario.manual_scheduling = {"timers", "messages", "disks"};
   if (options.system->uses_peer_connections()) scenario.manual_scheduling.emplace_back("streams");
-  if (reads_ == ReadScheduling::manual_scheduling) scenario.manual_scheduling.emplace_back("reads");
+  if (read_scheduling_ == ReadScheduling::manual_scheduling)
+    scenario.manual_scheduling.emplace_back("reads");
   const std::size_t end =
       until_healing ? std::min(steps_before_healing_, steps_.size()) : steps_.size();
   auto fork = original.deviations.forks.begin();

@@ -28,7 +28,7 @@ enum class ReadScheduling : u8 { automatic, manual_scheduling };
 
 class Recorder final : public scenario::Watcher {
  public:
-  explicit Recorder(ReadScheduling reads = ReadScheduling::automatic) : reads_(reads) {}
+  explicit Recorder(ReadScheduling reads = ReadScheduling::automatic) : read_scheduling_(reads) {}
   void event(const World& world, const StepRecord& record) override;
   void narrate(const World& world, std::string_view text) override;
 
@@ -84,13 +84,13 @@ class Recorder final : public scenario::Watcher {
   [[nodiscard]] std::optional<FlippedFrame> undo_frame_bit_flip(NodeId to, EventId cause,
                                                                 Bytes received_bytes) const;
 
-  ReadScheduling reads_;
+  ReadScheduling read_scheduling_;
   std::vector<RecordedStep> steps_;
   /// The index of the last step that delivered each message.
   std::map<MessageKey, std::size_t> delivery_step_by_message_;
-  std::map<MessageKey, u64> ordinals_;  // each message's sequence number, per link and type
+  std::map<MessageKey, u64> sequence_numbers_;  // each message's sequence number, per link and type
   /// The receivers and bytes of the frames that each event sent, to identify bit flips in transit.
-  std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> frames_;
+  std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> sent_frames_by_event_;
   std::map<u64, OperationId> last_operation_;  // the last operation on each connection
   /// Maps a read's completion event to the event that started its chain of reads.
   std::map<EventId, EventId> read_origins_;

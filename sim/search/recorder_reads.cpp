@@ -36,10 +36,11 @@ bool read_hits_fault(const ReadFinished& read, NodeId node, const Step& fault_st
 // fault that the chain hit must therefore exist before its first read is issued, so that step is
 // moved earlier. A read that failed for another reason gets a `fail` step, which is moved too.
 void Recorder::add_read(const World& world, const StepRecord& record, const ReadFinished& read) {
-  const auto earlier = read_origins_.find(record.cause);
-  const EventId origin_event = earlier == read_origins_.end() ? record.cause : earlier->second;
+  const auto known_origin = read_origins_.find(record.cause);
+  const EventId origin_event =
+      known_origin == read_origins_.end() ? record.cause : known_origin->second;
   read_origins_.emplace(record.event, origin_event);
-  const bool moves_faults_earlier = reads_ == ReadScheduling::automatic;
+  const bool moves_faults_earlier = read_scheduling_ == ReadScheduling::automatic;
   bool hit_bad_sector = false;
   for (std::size_t at = steps_.size(); at > 0; --at) {
     const Step& step = steps_[at - 1].step;
@@ -107,8 +108,8 @@ void Recorder::move_step_before_event(std::size_t step, EventId cause) {
   const auto begin = steps_.begin();
   std::rotate(begin + static_cast<std::ptrdiff_t>(to), begin + static_cast<std::ptrdiff_t>(step),
               begin + static_cast<std::ptrdiff_t>(step) + 1);
-  for (auto& [sent, delivered] : delivery_step_by_message_) {
-    if (delivered >= to && delivered < step) delivered += 1;
+  for (auto& [sent, delivery_step_index] : delivery_step_by_message_) {
+    if (delivery_step_index >= to && delivery_step_index < step) delivery_step_index += 1;
   }
 }
 

@@ -114,11 +114,11 @@ std::vector<RecordedRun> simpler_arguments(const RecordedRun& recording) {
   for_each_argument(recording.scenario.script,
                     [&](const std::string& argument) { words.insert(argument); });
   if (words.size() > kWordsMax) return {};
-  std::set<std::string, ShortLexLess> choices = words;
-  choices.insert({"0", "1", "a"});
+  std::set<std::string, ShortLexLess> replacement_words = words;
+  replacement_words.insert({"0", "1", "a"});
   std::vector<RecordedRun> simpler_candidates;
   for (const std::string& from : words) {
-    for (auto to = choices.begin(); *to != from; ++to) {
+    for (auto to = replacement_words.begin(); *to != from; ++to) {
       if (is_numeral(from) != is_numeral(*to)) continue;
       for_each_argument(simpler_candidates.emplace_back(recording).scenario.script,
                         [&](std::string& word) {

@@ -28,9 +28,10 @@ std::size_t last_completion_before(const std::vector<Step>& script, std::size_t 
 /// next write fails. That may be a different operation, but any write failure halts the node.
 Step as_fault_step(const Step& finish) {
   Step fault_step = finish;
-  const bool full = finish.args<FinishDiskOpArgs>().error == name_of(bitcask::DiskError::no_space);
-  fault_step.set_verb(full ? Verb::fill : Verb::fail);
-  if (!full) fault_step.args<FailDiskOpArgs>().operation = name_of(DiskActionKind::write);
+  const bool is_disk_full =
+      finish.args<FinishDiskOpArgs>().error == name_of(bitcask::DiskError::no_space);
+  fault_step.set_verb(is_disk_full ? Verb::fill : Verb::fail);
+  if (!is_disk_full) fault_step.args<FailDiskOpArgs>().operation = name_of(DiskActionKind::write);
   return fault_step;
 }
 
@@ -76,20 +77,21 @@ Step merged_disk_finish_step(const std::vector<Step>& before, std::size_t at, st
 RecordedRun with_automatic_disk(const RecordedRun& recording, u32 node, bool hold_before_crash) {
   RecordedRun candidate = recording;
   const std::vector<Step>& before = recording.scenario.script;
-  std::vector<std::vector<Step>> inserted(before.size() + 1);  // steps to insert at each position
-  inserted[0].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
+  std::vector<std::vector<Step>> steps_to_insert(before.size() +
+                                                 1);  // steps to insert at each position
+  steps_to_insert[0].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; hold_before_crash && at < before.size(); ++at) {
     if (!is_crash_verb(before[at].verb) || !is_verb_at_node(before[at], before[at].verb, node)) {
       continue;
     }
     const std::size_t from = last_completion_before(before, at, node);
-    inserted[from].push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
-    inserted[at + 1].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
+    steps_to_insert[from].push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
+    steps_to_insert[at + 1].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   }
   auto& after = candidate.scenario.script;
   after.clear();
   for (std::size_t at = 0; at <= before.size(); ++at) {
-    for (Step& step : inserted[at]) after.push_back(std::move(step));
+    for (Step& step : steps_to_insert[at]) after.push_back(std::move(step));
     if (at == before.size()) break;
     add_for_automatic_disk(after, before[at], node);
   }
@@ -143,8 +145,8 @@ RecordedRun without_initial_disk_releases(RecordedRun recording) {
   auto& script = recording.scenario.script;
   const auto first_non_release_step = std::ranges::find_if(
       script, [](const Step& step) { return step.verb != Verb::release_disk; });
-  const auto released = static_cast<std::size_t>(first_non_release_step - script.begin());
-  if (released < recording.scenario.nodes) return recording;
+  const auto release_step_count = static_cast<std::size_t>(first_non_release_step - script.begin());
+  if (release_step_count < recording.scenario.nodes) return recording;
   script.erase(script.begin(), first_non_release_step);
   std::erase(recording.scenario.manual_scheduling, "disks");
   return recording;

@@ -36,7 +36,7 @@ std::vector<RecordedRun> default_node_option_candidates(const RecordedRun& recor
     number = defaults.node.*field.member;
     if (!invalid(candidate.options)) candidates.push_back(std::move(candidate));
   };
-  with_fields<NodeSettings>([&](const auto&... fields) { (add(fields), ...); });
+  apply_to_fields<NodeSettings>([&](const auto&... fields) { (add(fields), ...); });
   return candidates;
 }
 

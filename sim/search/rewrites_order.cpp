@@ -15,16 +15,16 @@ using scenario::Verb;
 
 namespace {
 
-bool is_disk_held(const RecordedRun& recording, u32 node, std::size_t before) {
-  bool held = is_scripted_from_start(recording, "disks");
+bool is_disk_scripted(const RecordedRun& recording, u32 node, std::size_t before) {
+  bool is_scripted = is_scripted_from_start(recording, "disks");
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
     if (step.verb == Verb::manual_scheduling) {
-      held = std::ranges::count(step.args<ManualSchedulingArgs>().kinds, "disks") != 0;
+      is_scripted = std::ranges::count(step.args<ManualSchedulingArgs>().kinds, "disks") != 0;
     }
-    if (is_verb_at_node(step, Verb::hold_disk, node)) held = true;
-    if (is_verb_at_node(step, Verb::release_disk, node)) held = false;
+    if (is_verb_at_node(step, Verb::hold_disk, node)) is_scripted = true;
+    if (is_verb_at_node(step, Verb::release_disk, node)) is_scripted = false;
   }
-  return held;
+  return is_scripted;
 }
 
 /// Returns the kinds of event that are scripted just before step `before`.
@@ -43,7 +43,8 @@ void insert_scheduling_step(RecordedRun& recording, std::size_t at,
   auto& script = recording.scenario.script;
   std::vector<Step> steps{Step{Verb::manual_scheduling}};
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    if (!is_disk_held(recording, node, at)) steps.push_back(step_of(Verb::release_disk, node, {}));
+    if (!is_disk_scripted(recording, node, at))
+      steps.push_back(step_of(Verb::release_disk, node, {}));
   }
   std::erase(event_kinds, "disks");
   if (steps.size() > recording.scenario.nodes) {
@@ -78,18 +79,18 @@ RecordedRun with_unscripted_prefix(const RecordedRun& recording, std::string_vie
   RecordedRun candidate = recording;
   auto& script = candidate.scenario.script;
   std::erase(candidate.scenario.manual_scheduling, event_kind);
-  std::vector<std::size_t> removed;
+  std::vector<std::size_t> removed_steps;
   for (std::size_t at = 0; at < until; ++at) {
     Step& step = script[at];
     if (event_kind == "reads" ? step.verb == Verb::finish_read : is_delivery_step(step)) {
-      removed.push_back(at);
+      removed_steps.push_back(at);
     }
     if (step.verb == Verb::manual_scheduling) {
       std::erase(step.args<ManualSchedulingArgs>().kinds, event_kind);
     }
   }
   insert_scheduling_step(candidate, until, scripted_kinds_at(recording, until));
-  remove_steps_keeping_waits(candidate, removed);
+  remove_steps_keeping_waits(candidate, removed_steps);
   return candidate;
 }
 
@@ -142,11 +143,11 @@ RecordedRun with_only_commands_and_faults(const RecordedRun& recording) {
   end.args<scenario::IntervalArgs>().interval = seconds(3);
   end.not_before = script.back().not_before;
   script.push_back(end);
-  std::vector<std::size_t> removed;
+  std::vector<std::size_t> removed_steps;
   for (std::size_t at = 0; at + 1 < script.size(); ++at) {
-    if (std::ranges::count(kSchedulingVerbs, script[at].verb) != 0) removed.push_back(at);
+    if (std::ranges::count(kSchedulingVerbs, script[at].verb) != 0) removed_steps.push_back(at);
   }
-  remove_steps_keeping_waits(candidate, removed);
+  remove_steps_keeping_waits(candidate, removed_steps);
   return candidate;
 }
 

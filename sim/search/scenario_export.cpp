@@ -95,15 +95,15 @@ RecordedRun to_scenario_file_steps(const RecordedRun& recording, SearchContext& 
 
 RecordedRun with_rounded_waits(const RecordedRun& recording, const Failure& failure,
                                SearchContext& context) {
-  const auto rounded = [&](u64 index) {
+  const auto round_waits = [&](u64 index) {
     constexpr Duration kUnits[] = {milliseconds(100), milliseconds(10), milliseconds(1),
                                    microseconds(1)};
     RecordedRun candidate = recording;
     for (Step& step : candidate.scenario.script) step.after = rounded_up(step.after, kUnits[index]);
     return candidate;
   };
-  const auto found = first_reproducing_candidate(failure, 4, rounded, context);
-  return found ? rounded(found->index) : recording;
+  const auto found = first_reproducing_candidate(failure, 4, round_waits, context);
+  return found ? round_waits(found->index) : recording;
 }
 
 RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& context) {
@@ -115,10 +115,10 @@ RecordedRun with_election_notes(const RecordedRun& recording, SearchContext& con
   const auto leaders = leaders_after_each_step(recording, context);
   if (context.stopped()) return annotated;
   for (std::size_t at = 0; at < script.size(); ++at) {
-    std::vector<std::string> added = leaders[at + 1];
-    for (const std::string& known : leaders[at]) std::erase(added, known);
-    if (!added.empty()) {
-      script[at].note = fmt::format("After this step, {}.", fmt::join(added, ", "));
+    std::vector<std::string> new_leaders = leaders[at + 1];
+    for (const std::string& previous_leader : leaders[at]) std::erase(new_leaders, previous_leader);
+    if (!new_leaders.empty()) {
+      script[at].note = fmt::format("After this step, {}.", fmt::join(new_leaders, ", "));
     }
   }
   return annotated;

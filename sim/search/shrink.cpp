@@ -23,7 +23,7 @@ class Shrinker {
   explicit Shrinker(ShrinkState& best) : best_(best) {}
 
   ShrinkResult run() {
-    if (best_.context().uses_external_program && size() > kReadableStepsMax) cut_coarsely();
+    if (best_.context().uses_external_program && size() > kReadableStepsMax) run_coarse_passes();
     run_passes(&Shrinker::unify_versions, &Shrinker::simplify_clients,
                &Shrinker::shorten_arguments);
     unscript_each_kind();
@@ -78,7 +78,7 @@ class Shrinker {
   }
 
   /// The passes that remove the most steps per run, for nodes whose runs are expensive.
-  void cut_coarsely() {
+  void run_coarse_passes() {
     constexpr std::size_t kChunksMax = 8;
     run_passes(slice_by_causes);
     if (has_scripted_disk_steps(*best_)) {
@@ -262,12 +262,13 @@ class Shrinker {
   /// Shortens the keys and values of all requests. One byte can make distinct keys collide, so a
   /// few bytes are tried next.
   void shorten_arguments() {
-    const RecordedRun unbatched = with_one_entry_per_message(*best_);
-    best_.try_candidates("shorter keys and values",
-                         {with_short_arguments(*best_, 0, size(), kArgumentBytesMin),
-                          with_short_arguments(*best_, 0, size(), kArgumentBytesShort),
-                          with_short_arguments(unbatched, 0, size(), kArgumentBytesMin),
-                          with_short_arguments(unbatched, 0, size(), kArgumentBytesShort)});
+    const RecordedRun one_entry_per_message = with_one_entry_per_message(*best_);
+    best_.try_candidates(
+        "shorter keys and values",
+        {with_short_arguments(*best_, 0, size(), kArgumentBytesMin),
+         with_short_arguments(*best_, 0, size(), kArgumentBytesShort),
+         with_short_arguments(one_entry_per_message, 0, size(), kArgumentBytesMin),
+         with_short_arguments(one_entry_per_message, 0, size(), kArgumentBytesShort)});
   }
 
   /// Removes sessions and shared connections. A session id depends on all earlier log entries,
@@ -295,10 +296,10 @@ class Shrinker {
 
   /// Rewrites the whole script at once, or else each applicable step, from the last to the first.
   void rewrite_all_or_each(RecordedRun (*rewrite)(RecordedRun, std::size_t from, std::size_t to),
-                           bool (*applies)(const Step&)) {
+                           bool (*applies_to_step)(const Step&)) {
     if (best_.adopt_first_reproducing(1, [&](u64) { return rewrite(*best_, 0, size()); })) return;
     for (std::size_t at = size(); at > 0 && !is_budget_exhausted(); --at) {
-      if (at > size() || !applies(best_->scenario.script[at - 1])) continue;
+      if (at > size() || !applies_to_step(best_->scenario.script[at - 1])) continue;
       best_.adopt_first_reproducing(1, [&](u64) { return rewrite(*best_, at - 1, at); });
     }
   }

@@ -30,7 +30,7 @@ void add_fields(Group WorldOptions::* group, std::vector<FaultSource>& sources) 
     };
     sources.insert(sources.begin() + first, FaultSource{scenario::fault_name(field.name), reset});
   };
-  with_fields<Group>([&](const auto&... field) { (add(field), ...); });
+  apply_to_fields<Group>([&](const auto&... field) { (add(field), ...); });
 }
 
 std::vector<FaultSource> all_fault_sources() {
@@ -52,7 +52,7 @@ std::vector<FaultSource> all_fault_sources() {
 template <class T>
 bool fields_equal(const T& a, const T& b) {
   if constexpr (Described<T>) {
-    return with_fields<T>([&](const auto&... fields) {
+    return apply_to_fields<T>([&](const auto&... fields) {
       return (fields_equal(a.*fields.member, b.*fields.member) && ...);
     });
   } else {
@@ -96,22 +96,22 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
   WorldOptions best = options;
   const std::span<const FaultSource> sources = fault_sources();
   for (std::size_t next = 0; next < sources.size();) {
-    std::vector<std::size_t> enabled;  // indexes into `sources`
-    std::vector<WorldOptions> simpler;
+    std::vector<std::size_t> enabled_source_indexes;  // indexes into `sources`
+    std::vector<WorldOptions> candidate_options;
     for (std::size_t at = next; at < sources.size(); ++at) {
       if (auto reduced = with_source_disabled_for_release(scenario, best, sources[at])) {
-        enabled.push_back(at);
-        simpler.push_back(*std::move(reduced));
+        enabled_source_indexes.push_back(at);
+        candidate_options.push_back(*std::move(reduced));
       }
     }
     const auto make_candidate = [&](u64 index) {
-      return RecordedRun{.scenario = scenario, .options = simpler[index]};
+      return RecordedRun{.scenario = scenario, .options = candidate_options[index]};
     };
     const auto found =
-        first_reproducing_candidate(failure, simpler.size(), make_candidate, context);
+        first_reproducing_candidate(failure, candidate_options.size(), make_candidate, context);
     if (!found) break;
-    best = simpler[found->index];
-    next = enabled[found->index] + 1;
+    best = candidate_options[found->index];
+    next = enabled_source_indexes[found->index] + 1;
   }
   return best;
 }

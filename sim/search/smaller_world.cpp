@@ -53,11 +53,11 @@ class WorldShrinker {
   }
 
   void reset_limits(WorldOptions& best) {
-    for (const BoundRow& row : kBoundRows) {
+    for (const BoundRow& spec : kBoundRows) {
       // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
-      u64& bound = next.node.*row.field.member;
-      const u64 default_limit = kDefaultNodeLimits.*row.field.member;
+      u64& bound = next.node.*spec.field.member;
+      const u64 default_limit = kDefaultNodeLimits.*spec.field.member;
       if (std::exchange(bound, default_limit) != default_limit) try_adopt(next, 1, best);
     }
   }
@@ -73,14 +73,16 @@ class WorldShrinker {
     for (u64 end = kVariantsWithoutProgressMax; steps > kShortScheduleSteps;) {
       const u64 events =
           context_.events - events_before + (scenario_.heal ? next * kEndProbeEvents : 0);
-      const u64 tries = std::min(kVariantsPerBatch, runs_left());
-      if (next >= end || events >= kVariantEventBudget || tries == 0 || context_.stopped()) return;
+      const u64 attempt_count = std::min(kVariantsPerBatch, runs_left());
+      if (next >= end || events >= kVariantEventBudget || attempt_count == 0 || context_.stopped())
+        return;
       const auto make_candidate = [&](u64 index) {
         return RecordedRun{.scenario = scenario_, .options = random_variant(best, next + index)};
       };
-      const auto found = first_reproducing_candidate(failure_, tries, make_candidate, context_);
+      const auto found =
+          first_reproducing_candidate(failure_, attempt_count, make_candidate, context_);
       if (!found) {
-        next += tries;
+        next += attempt_count;
         continue;
       }
       WorldOptions variant_options = make_candidate(found->index).options;
@@ -172,9 +174,9 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
     if (round == 0) shrinker.find_earlier_failure(best);
     if (round > 0 && !was_reduced) break;
   }
-  const bool fails = run_candidate({.scenario = scenario, .options = best}, context)
-                         .failure.is_same_failure(failure);
-  return fails || context.stopped() ? best : options;
+  const bool still_fails = run_candidate({.scenario = scenario, .options = best}, context)
+                               .failure.is_same_failure(failure);
+  return still_fails || context.stopped() ? best : options;
 }
 
 }  // namespace snowflk::sim::search

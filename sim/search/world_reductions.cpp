@@ -53,8 +53,8 @@ constexpr std::array<Reduction, 10> kReductions{
 /// little, so that is the cap.
 void vary_faults(WorldOptions& world, Prng& random) {
   std::vector<Duration*> intervals;
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (world.faults.*row.every != Duration{0}) intervals.push_back(&(world.faults.*row.every));
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    if (world.faults.*spec.every != Duration{0}) intervals.push_back(&(world.faults.*spec.every));
   }
   if (intervals.empty()) return;
   Duration& every = *intervals[random.below(intervals.size())];
@@ -68,8 +68,8 @@ void vary_faults(WorldOptions& world, Prng& random) {
 /// Halves the fault injection phase and doubles the fault rates, and optionally the request rate.
 void compress_time(WorldOptions& world, bool with_requests) {
   if (!halve(world.chaos, kFaultPhaseMin)) return;
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    halve(world.faults.*row.every, world.node.election_timeout_min);
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    halve(world.faults.*spec.every, world.node.election_timeout_min);
   }
   for (Duration* mean_duration : {&world.faults.down_mean, &world.faults.cut_mean}) {
     halve(*mean_duration, world.node.election_timeout_max);
@@ -84,7 +84,7 @@ std::span<const Reduction> world_reductions() { return kReductions; }
 WorldOptions random_variant(const WorldOptions& world, u64 seed) {
   Prng random{seed, 0, 0};
   WorldOptions variant_options = world;
-  for (u64 times = random.below(4); times > 0; --times) {
+  for (u64 compression_count = random.below(4); compression_count > 0; --compression_count) {
     compress_time(variant_options, random.chance({1, 2}));
   }
   while (random.chance({1, 3})) variant_options.workload.operations /= 4;

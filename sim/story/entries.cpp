@@ -18,15 +18,16 @@ constexpr u64 kEntriesShown = 3;    // maximum entries described per range
 
 std::string format_term_sequence(const raft::Log& log, LogIndex first, LogIndex last) {
   const bool is_long = last.value - first.value >= kTermsShownMax;
-  std::vector<std::string> row;
+  std::vector<std::string> term_texts;
   for (LogIndex index = first; index <= last;) {
     const Term term = log.term_at(index);
     u64 count = 1;
     while (is_long && index + count <= last && log.term_at(index + count) == term) count += 1;
-    row.push_back(is_long ? fmt::format("{}x{}", term.value, count) : fmt::to_string(term.value));
+    term_texts.push_back(is_long ? fmt::format("{}x{}", term.value, count)
+                                 : fmt::to_string(term.value));
     index = index + count;
   }
-  return fmt::format("{}", fmt::join(row, " "));
+  return fmt::format("{}", fmt::join(term_texts, " "));
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ void EventSummary::extend_range(Range& range, VirtualTime at, const Actor& leade
   if (range.empty()) range.first = added.first;
   range.last = added.last;
   leader_ = leader;
-  leader_at_ = at;
+  last_leader_event_at_ = at;
 }
 
 void EventSummary::append(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last) {
@@ -109,7 +109,8 @@ std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
                       lines);
   flush_fault_counter(failed_reads_, "a disk read fails", "disk reads fail", now, flush_all, lines);
   if (!appends_.empty() || !commits_.empty()) {
-    lines.push_back({.at = leader_at_, .actor = leader_, .text = describe_leader_activity()});
+    lines.push_back(
+        {.at = last_leader_event_at_, .actor = leader_, .text = describe_leader_activity()});
     appends_ = Range{};
     commits_ = Range{};
   }

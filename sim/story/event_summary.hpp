@@ -68,7 +68,7 @@ class EventSummary {
                                   std::vector<SummaryLine>& lines);
 
   Actor leader_;
-  VirtualTime leader_at_;
+  VirtualTime last_leader_event_at_;
   Range appends_;
   Range commits_;
   TimeSpan clients_;

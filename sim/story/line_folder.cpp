@@ -30,31 +30,31 @@ void LineFolder::add(std::string line, const std::string& pattern) {
     *out_ += line;
     return;
   }
-  held_.push_back({std::move(line), pattern});
-  if (held_.size() > kUnfoldedStretchMax) fold_oldest();
+  buffered_lines_.push_back({std::move(line), pattern});
+  if (buffered_lines_.size() > kUnfoldedStretchMax) fold_oldest();
 }
 
 void LineFolder::fold_oldest() {
-  folded_[held_.front().pattern] += 1;
-  held_.pop_front();
+  folded_counts_[buffered_lines_.front().pattern] += 1;
+  buffered_lines_.pop_front();
 }
 
 void LineFolder::flush() {
-  const bool is_uniform =
-      held_.size() > 2 &&
-      std::ranges::count(held_, held_.back().pattern, &HeldLine::pattern) == std::ssize(held_);
-  if (is_uniform || !folded_.empty()) {
-    while (held_.size() > (is_uniform ? 1 : kLastLinesKept)) fold_oldest();
+  const bool is_uniform = buffered_lines_.size() > 2 &&
+                          std::ranges::count(buffered_lines_, buffered_lines_.back().pattern,
+                                             &BufferedLine::pattern) == std::ssize(buffered_lines_);
+  if (is_uniform || !folded_counts_.empty()) {
+    while (buffered_lines_.size() > (is_uniform ? 1 : kLastLinesKept)) fold_oldest();
     u64 total = 0;
-    for (const auto& [pattern, count] : folded_) total += count;
-    const auto& [pattern, count] =
-        *std::ranges::max_element(folded_, {}, [](const auto& row) { return row.second; });
+    for (const auto& [pattern, count] : folded_counts_) total += count;
+    const auto& [pattern, count] = *std::ranges::max_element(
+        folded_counts_, {}, [](const auto& pattern_count) { return pattern_count.second; });
     *out_ += fmt::format("{:>11}  ({} similar lines, which --verbose prints; {} of them: {})\n",
                          "...", total, count, pattern);
   }
-  for (const HeldLine& held : held_) *out_ += held.line;
-  held_.clear();
-  folded_.clear();
+  for (const BufferedLine& buffered : buffered_lines_) *out_ += buffered.line;
+  buffered_lines_.clear();
+  folded_counts_.clear();
 }
 
 }  // namespace snowflk::sim::story

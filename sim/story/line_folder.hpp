@@ -26,16 +26,16 @@ class LineFolder {
   void flush();
 
  private:
-  struct HeldLine {
+  struct BufferedLine {
     std::string line;
     std::string pattern;
   };
   void fold_oldest();
 
   std::string* out_;
-  std::map<std::string, u64> times_seen_;  // by pattern
-  std::deque<HeldLine> held_;              // the latest lines of the current stretch
-  std::map<std::string, u64> folded_;      // counts of its earlier lines, by pattern
+  std::map<std::string, u64> times_seen_;     // by pattern
+  std::deque<BufferedLine> buffered_lines_;   // the latest lines of the current stretch
+  std::map<std::string, u64> folded_counts_;  // counts of its earlier lines, by pattern
 };
 
 }  // namespace snowflk::sim::story

@@ -432,14 +432,14 @@ std::string format_operation_command(const History& history, const Operation& op
 
 std::string wrap_to_columns(std::string_view text) {
   constexpr std::size_t kColumns = 100;
-  const std::string plain = printable(text);
-  std::string_view rest = plain;
+  const std::string printable_text = printable(text);
+  std::string_view rest = printable_text;
   std::string out;
   while (rest.size() > kColumns) {
-    const std::size_t blank = rest.rfind(' ', kColumns);
-    if (blank == std::string_view::npos || blank == 0) break;
-    out += fmt::format("{}\n", rest.substr(0, blank));
-    rest.remove_prefix(blank + 1);
+    const std::size_t space_position = rest.rfind(' ', kColumns);
+    if (space_position == std::string_view::npos || space_position == 0) break;
+    out += fmt::format("{}\n", rest.substr(0, space_position));
+    rest.remove_prefix(space_position + 1);
   }
   return out + std::string{rest} + "\n";
 }

@@ -81,7 +81,7 @@ std::vector<std::string> RejectionTracker::phrases(const StepRecord& record, con
 void RejectionTracker::note_request(NodeId from, Bytes frame, const raft::Raft& raft,
                                     RejectionFilter filter) {
   const auto line_for = [&](std::string_view reply) -> std::string& {
-    return justified_[{raft.options().self, from, reply, raft.hard_state().current_term, {}}];
+    return rejection_lines_[{raft.options().self, from, reply, raft.hard_state().current_term, {}}];
   };
   const bool prints_all = filter == RejectionFilter::all;
   if (const auto vote = peek_vote_request(frame);
@@ -109,10 +109,10 @@ void RejectionTracker::note_append(NodeId from, const raft::AppendEntries& m,
   const LogIndex prev = m.prev_log_index;
   const ReplyKey key{raft.options().self, from, raft::AppendEntriesReply::kName, term, prev};
   if (m.term >= term && (log.contains(prev, m.prev_log_term) || prev.next() < log.first_index())) {
-    justified_.erase(key);
+    rejection_lines_.erase(key);
     return;
   }
-  std::string& line = justified_[key];
+  std::string& line = rejection_lines_[key];
   if (m.term >= term && prev <= log.last_index()) {
     line = fmt::format("its entry {} has term {}, not {}: refuses the entries after it", prev.value,
                        log.term_at(prev).value, m.prev_log_term.value);
@@ -120,7 +120,7 @@ void RejectionTracker::note_append(NodeId from, const raft::AppendEntries& m,
   }
   line.clear();
   if (filter != RejectionFilter::all) return;
-  ReportedGap& gap = gaps_[raft.options().self];
+  ReportedGap& gap = reported_gaps_[raft.options().self];
   if (m.term < term) {
     line = fmt::format("refuses the entries of {}, the leader of term {}: {}", n(from),
                        m.term.value, stale_term_reason(raft));
@@ -133,8 +133,8 @@ void RejectionTracker::note_append(NodeId from, const raft::AppendEntries& m,
 
 std::string RejectionTracker::describe_send(NodeId self, const node::Send& send) const {
   const auto line_for = [&](const auto& reply, LogIndex prev) {
-    const auto found = justified_.find({self, send.to, reply.kName, reply.term, prev});
-    return found != justified_.end()
+    const auto found = rejection_lines_.find({self, send.to, reply.kName, reply.term, prev});
+    return found != rejection_lines_.end()
                ? found->second
                : fmt::format("sends {} a negative {}", n(send.to), reply.kName);
   };

@@ -44,11 +44,11 @@ class RejectionTracker {
   std::string describe_backtracking(NodeId follower, const raft::Raft& raft);
 
   /// What to print if the node sends this rejection; empty if it is not worth a line.
-  std::map<ReplyKey, std::string> justified_;
+  std::map<ReplyKey, std::string> rejection_lines_;
   std::map<std::tuple<NodeId, NodeId, Term>, LogIndex> next_indexes_;  // by leader and follower
   /// By follower: the entry last reported missing. Rejections of later pipelined entries are not
   /// reported again.
-  std::map<NodeId, ReportedGap> gaps_;
+  std::map<NodeId, ReportedGap> reported_gaps_;
 };
 
 }  // namespace snowflk::sim::story

@@ -56,9 +56,9 @@ void add(StoryLines& lines, std::string text, LineColour line_colour = LineColou
 }  // namespace
 
 void Story::head() {
-  folder_.add(fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}\n", "seconds", "node", "role", "term",
-                          "what happens"),
-              "");
+  line_folder_.add(fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}\n", "seconds", "node", "role",
+                               "term", "what happens"),
+                   "");
 }
 
 void Story::observe(const StepRecord& record, const Actor& actor, const History& history) {
@@ -191,12 +191,12 @@ void Story::narrate(VirtualTime at, std::string_view text) {
   SNOWFLK_ASSERT(at >= last_printed_at_);
   last_printed_at_ = at;
   const std::string line = printable(text);
-  folder_.add(fmt::format("{:>11}  -- {}\n", seconds_of(at), line), style_.folds ? line : "");
+  line_folder_.add(fmt::format("{:>11}  -- {}\n", seconds_of(at), line), style_.folds ? line : "");
 }
 
 void Story::finish() {
   flush_counts();
-  folder_.flush();
+  line_folder_.flush();
 }
 
 void Story::flush_counts() {
@@ -224,7 +224,8 @@ void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lin
 }
 
 void Story::flush_summaries(VirtualTime now, bool all, std::vector<RepeatedStep> repeats) {
-  std::erase_if(repeats, [](const RepeatedStep& counted) { return counted.times == 0; });
+  std::erase_if(repeats,
+                [](const RepeatedStep& repeated_step) { return repeated_step.times == 0; });
   stable_sort_by_time(repeats, &RepeatedStep::last);
   auto next = repeats.begin();
   for (const SummaryLine& line : summary_.take(now, all)) {
@@ -260,7 +261,7 @@ void Story::print(VirtualTime at, const Actor& actor, const StoryLine& story_lin
   const bool coloured = style_.colour && story_line.line_colour != LineColour::plain;
   const bool may_fold = style_.folds && story_line.line_colour == LineColour::plain;
   const std::string subject = node.empty() ? "" : node + ' ';
-  folder_.add(
+  line_folder_.add(
       fmt::format("{:>11}  {:<4}  {:<13}  {:>4}  {}{}{}\n", seconds_of(at), node, role, term,
                   coloured ? (story_line.line_colour == LineColour::fault ? kRed : kGreen) : "",
                   story_line.text, coloured ? kReset : ""),

@@ -50,7 +50,7 @@ struct RepeatedStep {
 class Story {
  public:
   /// Lines are appended to `out`, which the caller may empty at any time between two calls.
-  Story(const Style& style, std::string& out) : style_(style), folder_(out) {}
+  Story(const Style& style, std::string& out) : style_(style), line_folder_(out) {}
 
   /// Prints the column headings.
   void head();
@@ -88,7 +88,7 @@ class Story {
 
   Style style_;
   bool prints_all_messages_ = false;
-  LineFolder folder_;
+  LineFolder line_folder_;
   VirtualTime last_printed_at_;  // the time of the last line
   u64 last_printed_commit_index_ = 0;
   ReplyTracker replies_;

@@ -71,7 +71,7 @@ void fit_to_fault_model(const WorldOptions& unmutated, WorldOptions& options) {
   GeneratorState state;
   state.options = options;
   enforce_fault_model(state);
-  fit_state_size_limit(state);
+  constrain_state_size_limit(state);
   options = state.options;
   if (options.versions.size() > initial_member_count(options)) {
     options.versions.resize(initial_member_count(options));

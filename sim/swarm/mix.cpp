@@ -56,14 +56,14 @@ void clear_for_profile(WorldOptions& options) {
 
 /// Applies a random profile, unless the cluster is too small to tolerate a failed node.
 void apply_random_profile(Prng& prng, GeneratorState& state) {
-  const std::span<const StressProfileSpec> rows = profiles_of(state.generator);
-  StressProfileSpec chosen = rows[prng.below(rows.size())];
-  if (chosen.acceptance_probability != kAlwaysChosen &&
-      !chance_from_high_values(prng, chosen.acceptance_probability)) {
-    chosen = rows[prng.below(rows.size())];
+  const std::span<const StressProfileSpec> profiles = profiles_of(state.generator);
+  StressProfileSpec picked_profile = profiles[prng.below(profiles.size())];
+  if (picked_profile.acceptance_probability != kAlwaysChosen &&
+      !chance_from_high_values(prng, picked_profile.acceptance_probability)) {
+    picked_profile = profiles[prng.below(profiles.size())];
   }
   const Prng private_prng{prng.next(), 0, 0};
-  if (state.options.nodes >= 3) chosen.profile(private_prng, state.options);
+  if (state.options.nodes >= 3) picked_profile.profile(private_prng, state.options);
 }
 
 }  // namespace
@@ -81,22 +81,22 @@ void draw_short_run(GeneratorState& state) {
 }
 
 /// Some bugs show only without faults, e.g. when all nodes' timers stay in lockstep.
-void draw_fault_free(GeneratorState& state) {
+void draw_fault_free_world(GeneratorState& state) {
   state.is_fault_free = state.sample_enabled();
   if (state.is_fault_free) state.options = with_faults_disabled(state.options);
 }
 
 /// Worlds with a profile keep few other faults, because profiles need the cluster to make progress.
 /// Most other worlds keep all faults, because frequent leader changes cause log conflicts.
-void draw_fewer_faults(GeneratorState& state) {
+void draw_fault_subset(GeneratorState& state) {
   Prng& prng = state.prng;
-  constexpr u64 kEighthsEnabledChoices[] = {2, 4, 8, 8, 8, 8};
-  const u64 eighths_enabled =
+  constexpr u64 kEnabledShareInEighths[] = {2, 4, 8, 8, 8, 8};
+  const u64 enabled_share_in_eighths =
       state.profile_count == 0
-          ? kEighthsEnabledChoices[prng.below(std::size(kEighthsEnabledChoices))]
+          ? kEnabledShareInEighths[prng.below(std::size(kEnabledShareInEighths))]
           : prng.below(4);
-  disable_random_faults(prng, {eighths_enabled, 8}, state.options);
-  state.all_faults_disabled = eighths_enabled == 0;
+  disable_random_faults(prng, {enabled_share_in_eighths, 8}, state.options);
+  state.all_faults_disabled = enabled_share_in_eighths == 0;
 }
 
 void draw_targeted_faults(GeneratorState& state) {
@@ -126,7 +126,7 @@ void draw_mixed_profiles(GeneratorState& state) {
 }
 
 void apply_mixed_profiles(GeneratorState& state) {
-  for (u32 left = state.profile_count; left > 0; --left) {
+  for (u32 remaining_profiles = state.profile_count; remaining_profiles > 0; --remaining_profiles) {
     const GeneratorState before = state;
     apply_random_profile(state.prng, state);
     if (state.options.faults.roll_back_every == Duration{0}) continue;
@@ -143,23 +143,23 @@ void apply_mixed_profiles(GeneratorState& state) {
 void draw_generator_v8_profile(GeneratorState& state) {
   WorldOptions& options = state.options;
   const u64 seed = options.seed;
-  const u64 number =
+  const u64 profile_index =
       stream_of(seed, 0, Stream::swarm_profile_choice).below(state.probability.denominator);
-  if (number >= state.probability.numerator || options.nodes < 3) return;
+  if (profile_index >= state.probability.numerator || options.nodes < 3) return;
   clear_for_profile(options);
-  profiles_of(8)[number].profile(stream_of(seed, 1, Stream::swarm_profile_choice), options);
+  profiles_of(8)[profile_index].profile(stream_of(seed, 1, Stream::swarm_profile_choice), options);
 }
 
 /// May replace all faults with one of the profiles that need the server's storage features.
 void draw_storage_profile(GeneratorState& state) {
   WorldOptions& options = state.options;
   NodeSettings& node = options.node;
-  const u64 number = state.prng.below(state.probability.denominator);
-  if (number >= state.probability.numerator || options.nodes < 3) return;
+  const u64 profile_index = state.prng.below(state.probability.denominator);
+  if (profile_index >= state.probability.numerator || options.nodes < 3) return;
   clear_for_profile(options);
   node.compacts = node.repairs = node.reserves = node.copies_hints = true;
-  profiles_of(9).last(state.probability.numerator)[number].profile(state.private_random_stream(1),
-                                                                   options);
+  profiles_of(9).last(state.probability.numerator)[profile_index].profile(
+      state.private_random_stream(1), options);
 }
 
 WorldOptions with_faults_disabled(WorldOptions options) {
@@ -178,7 +178,7 @@ WorldOptions with_faults_disabled(WorldOptions options) {
 }
 
 void draw_options_from_ranges(GeneratorState& state) {
-  if (!state.sample_enabled() || needs_steady_leader(state.options)) return;
+  if (!state.sample_enabled() || needs_stable_leader(state.options)) return;
   const WorldOptions before = state.options;
   resample_options(before.seed, {log_uniform(state.prng, 2, 15), 32}, state.options);
   fit_to_fault_model(before, state.options);

@@ -125,14 +125,15 @@ void for_each_option(Options& options, Visit visit) {
 }
 
 std::vector<Option> flatten_options(const WorldOptions& options) {
-  std::vector<Option> list;
-  for_each_option(options, Overloaded{[&](std::string_view name, Duration time) {
-                                        list.push_back({name, static_cast<u64>(time.value)});
-                                      },
-                                      [&]<class T>(std::string_view name, T value) {
-                                        list.push_back({name, value, std::is_same_v<T, bool>});
-                                      }});
-  return list;
+  std::vector<Option> flat_options;
+  for_each_option(options,
+                  Overloaded{[&](std::string_view name, Duration time) {
+                               flat_options.push_back({name, static_cast<u64>(time.value)});
+                             },
+                             [&]<class T>(std::string_view name, T value) {
+                               flat_options.push_back({name, value, std::is_same_v<T, bool>});
+                             }});
+  return flat_options;
 }
 
 /// Returns true for the interval option of a fault class that is newer than these ranges.
@@ -171,17 +172,18 @@ std::optional<Range> range_of(const Option& option) {
 /// Each option has its own random stream, so adding an option does not affect the others.
 void change_options(u64 seed, Ratio probability, const std::vector<Option>& donor_options,
                     WorldOptions& options) {
-  std::vector<Option> list = flatten_options(options);
-  for (std::size_t at = 0; at < list.size(); ++at) {
-    Prng prng = stream_of(seed, hash64(as_bytes(list[at].name), 0), Stream::swarm_option_ranges);
-    const auto range = prng.chance(probability) ? range_of(list[at]) : std::nullopt;
+  std::vector<Option> flat_options = flatten_options(options);
+  for (std::size_t at = 0; at < flat_options.size(); ++at) {
+    Prng prng =
+        stream_of(seed, hash64(as_bytes(flat_options[at].name), 0), Stream::swarm_option_ranges);
+    const auto range = prng.chance(probability) ? range_of(flat_options[at]) : std::nullopt;
     if (!range) continue;
     const u64 sample = prng.chance(range->default_probability)
                            ? range->default_value
                            : log_uniform(prng, range->low, range->high);
-    list[at].value = donor_options.empty() ? sample : donor_options[at].value;
+    flat_options[at].value = donor_options.empty() ? sample : donor_options[at].value;
   }
-  auto next = list.begin();
+  auto next = flat_options.begin();
   for_each_option(
       options,
       Overloaded{

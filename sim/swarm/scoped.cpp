@@ -16,8 +16,8 @@ Stage first_stage_of(FaultClass kind) {
 }
 
 void limit_faults(Stage stage, FaultOptions& faults) {
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (first_stage_of(row.kind) > stage) faults.*row.every = Duration{0};
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) {
+    if (first_stage_of(fault_spec.kind) > stage) faults.*fault_spec.every = Duration{0};
   }
   faults.permanent_faults_max = 0;
   // Always enable the stage's main fault: power failures or partitions.

@@ -12,7 +12,7 @@ namespace {
 /// Sets up rolling upgrades of a user-defined state machine, which need protocol version 5. Nodes
 /// usually start on an older version, and restart often enough that some also downgrade.
 void enable_state_machine_upgrades(u64 seed, WorldOptions& options) {
-  options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
+  options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kMinProtocolVersion);
   options.versions.clear();
   options.faults.upgrade_every = Duration{0};
   Prng prng = stream_of(seed, 0, Stream::swarm_type_versions);

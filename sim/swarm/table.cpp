@@ -24,9 +24,9 @@ bool has_faults(const GeneratorState& state) { return !state.is_fault_free; }
 bool has_faults_and_protocol_v5(const GeneratorState& state) {
   return has_faults(state) && state.options.node.minor >= kBaseProtocolVersion;
 }
-bool has_single_profile(const GeneratorState& state) { return state.has_exclusive_profile; }
+bool uses_exclusive_profile(const GeneratorState& state) { return state.has_exclusive_profile; }
 bool has_mixed_faults(const GeneratorState& state) {
-  return has_faults(state) && !has_single_profile(state);
+  return has_faults(state) && !uses_exclusive_profile(state);
 }
 bool has_disk_faults(const GeneratorState& state) { return !state.has_reliable_disks; }
 bool has_unlimited_bandwidth(const GeneratorState& state) {
@@ -66,7 +66,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_disk_latencies,         kAlwaysChosen, any_world,                  1,  kLatest, 6},
     {draw_disk_faults,            {1, 2},        any_world,                  1,  kLatest, 7},
     {draw_disk_queue_faults,      {1, 2},        has_mixed_faults,           10, kLatest, 12},
-    {draw_slow_background,        {1, 2},        has_faults_and_protocol_v5, 13, kLatest, 8},
+    {draw_slow_background_io,        {1, 2},        has_faults_and_protocol_v5, 13, kLatest, 8},
     {draw_reliable_disks,         {3, 10},       any_world,                  1,  kLatest, 9},
     // Damage
     {draw_bit_flips,              {1, 2},        any_world,                  1,  kLatest, 8},
@@ -90,9 +90,9 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_operator_commands,      {1, 2},        has_mixed_faults,           10, kLatest, 13},
     {draw_member_changes,         {1, 3},        has_faults_and_protocol_v5, 11, kLatest, 1},
     {draw_leadership_transfers,   {1, 4},        has_faults_and_protocol_v5, 11, kLatest, 2},
-    {draw_wrong_bootstraps,       {1, 2},        any_world,                  8,  kLatest, 2},
-    {draw_wrong_members,          {1, 2},        any_world,                  8,  kLatest, 12},
-    {draw_wrong_replacements,     {1, 2},        has_faults,                 8,  kLatest, 13},
+    {draw_mistaken_bootstraps,       {1, 2},        any_world,                  8,  kLatest, 2},
+    {draw_wrong_member_lists,          {1, 2},        any_world,                  8,  kLatest, 12},
+    {draw_mistaken_replacements,     {1, 2},        has_faults,                 8,  kLatest, 13},
     {draw_upgrades,               {1, 4},        any_world,                  5,  kLatest, 2},
     {draw_older_initial_version,  {1, 2},        has_upgrades,               8,  kLatest, 4},
     {draw_older_protocol,         {1, 2},        any_world,                  9,  9,       2},
@@ -105,25 +105,25 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_empty_values,           {1, 2},        any_world,                  3,  kLatest, 2},
     {draw_long_values,            {1, 16},       has_unlimited_bandwidth,    8,  kLatest, 7},
     {draw_long_logs,              {1, 64},       has_unlimited_bandwidth,    8,  kLatest, 8},
-    {draw_all_commands,           {1, 2},        any_world,                  8,  kLatest, 5},
+    {draw_full_command_mix,           {1, 2},        any_world,                  8,  kLatest, 5},
     {draw_keyspace_commands,      {1, 2},        has_faults_and_protocol_v5, 12, kLatest, 4},
     {draw_read_only_transactions, {1, 2},        has_faults_and_protocol_v5, 13, kLatest, 3},
     {draw_workload_bias,          {1, 2},        has_faults_and_protocol_v5, 13, kLatest, 6},
     {draw_pipelines,              {1, 4},        any_world,                  8,  kLatest, 6},
     {draw_pipelines,              {1, 4},        has_mixed_faults,           10, kLatest, 17},
-    {draw_readers,                {1, 8},        any_world,                  8,  kLatest, 10},
+    {draw_read_only_clients,                {1, 8},        any_world,                  8,  kLatest, 10},
     {draw_pinned_clients,         {3, 4},        has_crash_loops,            4,  kLatest, 5},
     {draw_sessions,               {1, 3},        has_faults_and_protocol_v5, 11, kLatest, 3},
     // The configuration of the nodes
     {draw_timeouts_and_sizes,     kAlwaysChosen, any_world,                  1,  kLatest, 14},
-    {draw_short_park_timeout,     {1, 6},        any_world,                  10, kLatest, 8},
+    {draw_short_leader_wait,     {1, 6},        any_world,                  10, kLatest, 8},
     {draw_small_segments,         {3, 4},        any_world,                  10, kLatest, 6},
     {draw_step_work_limits,       {1, 2},        any_world,                  3,  kLatest, 3},
     {draw_small_limits,           kAlwaysChosen, any_world,                  10, kLatest, 7},
-    {draw_newer_limits,           {1, 3},        has_faults_and_protocol_v5, 13, kLatest, 4},
-    {draw_varied_settings,        {1, 4},        has_faults_and_protocol_v5, 13, kLatest, 7},
+    {draw_watch_and_fetch_limits,           {1, 3},        has_faults_and_protocol_v5, 13, kLatest, 4},
+    {draw_randomized_settings,        {1, 4},        has_faults_and_protocol_v5, 13, kLatest, 7},
     {draw_storage_features,       {1, 2},        any_world,                  8,  kLatest, 14},
-    {draw_server_storage,         {7, 8},        any_world,                  10, kLatest, 2},
+    {draw_server_storage_defaults,         {7, 8},        any_world,                  10, kLatest, 2},
     {draw_log_end_records,        {15, 16},      any_world,                  14, kLatest, 1},
     {draw_directory_id_exchange,  {1, 3},        any_world,                  10, kLatest, 3},
     {draw_request_batching,       {1, 4},        has_faults_and_protocol_v5, 12, kLatest, 2},
@@ -131,11 +131,11 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     // The whole world
     {draw_size_and_duration,      kAlwaysChosen, any_world,                  1,  kLatest, 1},
     {draw_short_run,              {1, 2},        any_world,                  10, kLatest, 4},
-    {draw_fault_free,             {1, 16},       any_world,                  6,  kLatest, 1},
-    {draw_fewer_faults,           kAlwaysChosen, has_mixed_faults,           10, kLatest, 14},
+    {draw_fault_free_world,             {1, 16},       any_world,                  6,  kLatest, 1},
+    {draw_fault_subset,           kAlwaysChosen, has_mixed_faults,           10, kLatest, 14},
     {draw_targeted_faults,        {2, 3},        has_mixed_faults,           10, kLatest, 15},
     {draw_exclusive_profile,      {2, 7},        has_faults_and_protocol_v5, 10, kLatest, 9},
-    {apply_exclusive_profile,      kAlwaysChosen,     has_single_profile,  10, kLatest, 11},
+    {apply_exclusive_profile,      kAlwaysChosen,     uses_exclusive_profile,  10, kLatest, 11},
     {draw_mixed_profiles,         {1, 3},        has_faults_and_protocol_v5, 10, kLatest, 10},
     {apply_mixed_profiles,         kAlwaysChosen,     has_mixed_faults,    10, kLatest, 16},
     {draw_generator_v8_profile,   {15, 48},      has_faults,                 8,  9,       16},
@@ -144,7 +144,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_probes,                 {1, 2},        any_world,                  13, kLatest, 10},
     // Limits
     {enforce_fault_model,          kAlwaysChosen,     has_faults,          10, kLatest, 18},
-    {fit_state_size_limit,         kAlwaysChosen,     any_world,           10, kLatest, 19},
+    {constrain_state_size_limit,         kAlwaysChosen,     any_world,           10, kLatest, 19},
 };
 
 constexpr StressProfileSpec kStressProfiles[] = {
@@ -156,7 +156,7 @@ constexpr StressProfileSpec kStressProfiles[] = {
     // Disks
     {stall_after_last_write,       kAlwaysChosen,    8,  5},
     {fill_disks,                   kAlwaysChosen,    8, 12},
-    {outgrow_segments,             kAlwaysChosen,    8, 14},
+    {write_oversized_entries,             kAlwaysChosen,    8, 14},
     {degrade_member_disks,         {1, 2},  9,  1},  // Rarer: costs five times the CPU time.
     // Damage
     {misdirect_reads,              kAlwaysChosen,    8,  2},

@@ -12,10 +12,10 @@ namespace {
 // ---- Stale and deferred events --------------------------------------------------------------
 
 // Whether the event was scheduled for a process that has since exited.
-bool is_stale_event(const Host& host, const ScheduledEvent& pending) {
-  if (pending.incarnation == 0) return false;
-  if (pending.incarnation != host.starts) return true;
-  return !host.running && pending.kind != EventKind::boot;
+bool is_stale_event(const Host& host, const ScheduledEvent& scheduled_event) {
+  if (scheduled_event.incarnation == 0) return false;
+  if (scheduled_event.incarnation != host.starts) return true;
+  return !host.running && scheduled_event.kind != EventKind::boot;
 }
 
 /// Whether `a` and `b` are requests on the same connection, and `a` was sent first.
@@ -27,22 +27,23 @@ bool is_sent_before(const Clients& clients, const ScheduledEvent& a, const Sched
 }
 
 // Queues the event and returns true if a pause or a client partition blocks it.
-bool defer(Host& host, const Clients& clients, const ScheduledEvent& pending) {
-  switch (pending.kind) {
+bool defer(Host& host, const Clients& clients, const ScheduledEvent& scheduled_event) {
+  switch (scheduled_event.kind) {
     case EventKind::client_request:
     case EventKind::disconnect_at_node:
       if (host.clients_partitioned) {
         // Keep connection order: a request deferred by a pause may predate those queued here.
         const auto is_later = [&](const ScheduledEvent& other) {
-          return is_sent_before(clients, pending, other);
+          return is_sent_before(clients, scheduled_event, other);
         };
-        host.client_backlog.insert(std::ranges::find_if(host.client_backlog, is_later), pending);
+        host.client_backlog.insert(std::ranges::find_if(host.client_backlog, is_later),
+                                   scheduled_event);
         return true;
       }
       break;
     case EventKind::client_reply:
     case EventKind::disconnect_at_client:
-      if (host.clients_partitioned) host.client_backlog.push_back(pending);
+      if (host.clients_partitioned) host.client_backlog.push_back(scheduled_event);
       return host.clients_partitioned;
     case EventKind::wake:
     case EventKind::datagram:
@@ -64,19 +65,19 @@ bool defer(Host& host, const Clients& clients, const ScheduledEvent& pending) {
     case EventKind::recorded:
     case EventKind::fail_permanently: return false;
   }
-  if (host.paused) host.backlog.push_back(pending);
+  if (host.paused) host.backlog.push_back(scheduled_event);
   return host.paused;
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
 
-std::string_view surviving_data(const Host& host, Unsynced unsynced) {
+std::string_view surviving_unsynced_data(const Host& host, Unsynced unsynced) {
   return unsynced == Unsynced::chosen ? std::string_view{host.disk.chosen()} : std::string_view{};
 }
 
-bool on_boot(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_boot(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  if (host.running || pending.incarnation != host.starts) return false;
+  if (host.running || scheduled_event.incarnation != host.starts) return false;
   if (host.permanent_fault == PermanentFault::down) return false;
   const node::Booted booted = world.supervisor().boot(host, world.lifecycle_context());
   record.what = NodeBooted{.start = host.starts};
@@ -86,9 +87,9 @@ bool on_boot(World& world, const ScheduledEvent& pending, StepRecord& record) {
   return true;
 }
 
-bool on_crash(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_crash(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  const ScheduledCrash scheduled = ScheduledCrash::unpacked(pending.argument);
+  const ScheduledCrash scheduled = ScheduledCrash::unpacked(scheduled_event.argument);
   record.what = NodeCrashed{.kind = scheduled.kind};
   if (scheduled.version) {
     host.set_next_version(*scheduled.version);
@@ -97,39 +98,39 @@ bool on_crash(World& world, const ScheduledEvent& pending, StepRecord& record) {
   if (!host.running) {
     if (scheduled.kind == CrashKind::process) return scheduled.version.has_value();
     host.disk.crash(scheduled.kind, scheduled.unsynced);  // Drops the dead process's page cache.
-    record.kept = surviving_data(host, scheduled.unsynced);
+    record.kept = surviving_unsynced_data(host, scheduled.unsynced);
     return true;
   }
   host.disk.set_in_flight_lanes(scheduled.in_flight_lane_mask);
   world.supervisor().kill_process(host, scheduled.kind, scheduled.unsynced,
                                   world.lifecycle_context());
-  record.kept = surviving_data(host, scheduled.unsynced);
+  record.kept = surviving_unsynced_data(host, scheduled.unsynced);
   record.stopped = true;
   if (scheduled.auto_restart) world.supervisor().schedule_restart(host, world.lifecycle_context());
   return true;
 }
 
-bool on_permanent_fault(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_permanent_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   if (world.has_permanent_fault(record.node)) return false;
-  const auto fault = static_cast<PermanentFault>(pending.argument);
+  const auto fault = static_cast<PermanentFault>(scheduled_event.argument);
   record.what = NodeFailedPermanently{.fault = fault};
   record.stopped = fault == PermanentFault::down && world.is_up(record.node);
   fail_permanently(world, {.node = record.node, .fault = fault});
   return true;
 }
 
-bool on_stream(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_stream(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
   if (!host.running) return false;
-  if (pending.kind == EventKind::stream_up) {
+  if (scheduled_event.kind == EventKind::stream_up) {
     StreamUp up;
-    if (!world.links().streams().up(record.node, pending.argument, up)) return false;
+    if (!world.links().streams().up(record.node, scheduled_event.argument, up)) return false;
     record.what = up;
     drive(world, host, node::PeerUp{.peer = up.peer, .epoch = up.epoch}, record);
     return true;
   }
   StreamDown down;
-  if (!world.links().streams().down(record.node, pending.argument, down, world.schedule(),
+  if (!world.links().streams().down(record.node, scheduled_event.argument, down, world.schedule(),
                                     world.current())) {
     return false;
   }
@@ -138,9 +139,10 @@ bool on_stream(World& world, const ScheduledEvent& pending, StepRecord& record) 
   return true;
 }
 
-bool on_wake(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_wake(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  if (pending.argument != host.wake_generation) return false;  // superseded by another wake-up
+  if (scheduled_event.argument != host.wake_generation)
+    return false;  // superseded by another wake-up
   host.wake_at = kEndOfTime;
   if (host.is_deadline_held()) return false;
   if (!host.is_due(world.now())) {
@@ -156,11 +158,11 @@ bool on_wake(World& world, const ScheduledEvent& pending, StepRecord& record) {
   return true;
 }
 
-bool on_scripted_input(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_scripted_input(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
   if (!host.running) return false;
-  const auto scripted = static_cast<ScriptedInput>(pending.argument & 0xff);
-  const LogIndex up_to{pending.argument >> 8};
+  const auto scripted = static_cast<ScriptedInput>(scheduled_event.argument & 0xff);
+  const LogIndex up_to{scheduled_event.argument >> 8};
   record.what = ScriptedInputInjected{.input = scripted, .up_to = up_to};
   switch (scripted) {
     case ScriptedInput::deadline:
@@ -174,9 +176,9 @@ bool on_scripted_input(World& world, const ScheduledEvent& pending, StepRecord& 
   return true;
 }
 
-bool on_disk_done(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_disk_done(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  const auto lane = static_cast<bitcask::Lane>(pending.argument);
+  const auto lane = static_cast<bitcask::Lane>(scheduled_event.argument);
   const DiskTask& task = host.disk.tasks(lane).front();
   record.cause = task.cause;
   // Crash triggers fire only when the operation completes, not on a partial write or a stall.
@@ -203,9 +205,9 @@ bool on_disk_done(World& world, const ScheduledEvent& pending, StepRecord& recor
   return true;
 }
 
-bool on_read_done(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_read_done(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  const Disk::Read read = host.disk.finish_read(pending.argument);
+  const Disk::Read read = host.disk.finish_read(scheduled_event.argument);
   record.what = ReadFinished{.file = read.read_request.file,
                              .offset = read.read_request.offset,
                              .length = read.read_request.length,
@@ -230,15 +232,16 @@ const AnyMachine* most_advanced_user_state(std::span<const Host> hosts) {
   return newest == nullptr ? nullptr : newest->user_state_machine();
 }
 
-bool on_request(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool on_request(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
   if (!host.running) {
-    world.clients().refuse(pending.argument, world.schedule(),
-                           pending.cause);  // The rejection is not recorded as an event.
+    world.clients().refuse(scheduled_event.argument, world.schedule(),
+                           scheduled_event.cause);  // The rejection is not recorded as an event.
     return false;
   }
-  if (!world.clients().accept_request(pending.argument)) return false;
-  const Clients::ClientMessage& client_message = world.clients().client_message(pending.argument);
+  if (!world.clients().accept_request(scheduled_event.argument)) return false;
+  const Clients::ClientMessage& client_message =
+      world.clients().client_message(scheduled_event.argument);
   record.what = RequestArrived{.client = client_message.client,
                                .operation = client_message.operation,
                                .connection = client_message.connection};
@@ -248,81 +251,84 @@ bool on_request(World& world, const ScheduledEvent& pending, StepRecord& record)
                             .command = client_message.bytes,
                             .more_requests_follow = world.options().node.batches_requests},
         record);
-  world.clients().release(pending.argument);
+  world.clients().release(scheduled_event.argument);
   return true;
 }
 
-bool on_client(World& world, const ScheduledEvent& pending, StepRecord& record) {
-  if (pending.kind == EventKind::disconnect_at_node) {
-    const auto disconnected = world.clients().on_client_gone(pending.argument);
+bool on_client(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
+  if (scheduled_event.kind == EventKind::disconnect_at_node) {
+    const auto disconnected = world.clients().on_client_gone(scheduled_event.argument);
     if (!disconnected) return false;
     record.what = *disconnected;
     Host& host = world.host(record.node);
     SNOWFLK_ASSERT(host.running);  // a crash ends its connections
-    drive(world, host, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
+    drive(world, host, node::ClientGone{.client = node::ClientId{scheduled_event.argument}},
+          record);
     return true;
   }
   record.node = {};
-  if (pending.kind == EventKind::client_think) {
+  if (scheduled_event.kind == EventKind::client_think) {
     world.system().route_clients(world);
     const bool has_user_state_machine = kv::service_of(world.options().type).type() != nullptr;
     const auto invoked = world.clients().think(
-        pending.argument,
+        scheduled_event.argument,
         has_user_state_machine ? most_advanced_user_state(world.supervisor().hosts()) : nullptr,
         world.schedule(), world.current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
   }
   std::optional<Returned> returned;
-  if (pending.kind == EventKind::client_reply) {
-    returned =
-        world.clients().on_reply_arrived(pending.argument, world.schedule(), world.current());
-  } else if (pending.kind == EventKind::disconnect_at_client) {
-    returned =
-        world.clients().on_connection_lost(pending.argument, world.schedule(), world.current());
+  if (scheduled_event.kind == EventKind::client_reply) {
+    returned = world.clients().on_reply_arrived(scheduled_event.argument, world.schedule(),
+                                                world.current());
+  } else if (scheduled_event.kind == EventKind::disconnect_at_client) {
+    returned = world.clients().on_connection_lost(scheduled_event.argument, world.schedule(),
+                                                  world.current());
   } else {
-    returned = world.clients().on_timeout(pending.argument, world.schedule(), world.current());
+    returned =
+        world.clients().on_timeout(scheduled_event.argument, world.schedule(), world.current());
   }
   if (returned) record.what = *returned;
   return returned.has_value();
 }
 
-bool handle_event(World& world, const ScheduledEvent& pending, StepRecord& record) {
-  switch (pending.kind) {
-    case EventKind::boot: return on_boot(world, pending, record);
-    case EventKind::wake: return on_wake(world, pending, record);
-    case EventKind::datagram: return on_datagram(world, pending, record);
-    case EventKind::stream_message: return on_stream_message(world, pending, record);
+bool handle_event(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
+  switch (scheduled_event.kind) {
+    case EventKind::boot: return on_boot(world, scheduled_event, record);
+    case EventKind::wake: return on_wake(world, scheduled_event, record);
+    case EventKind::datagram: return on_datagram(world, scheduled_event, record);
+    case EventKind::stream_message: return on_stream_message(world, scheduled_event, record);
     case EventKind::stream_up:
-    case EventKind::stream_down: return on_stream(world, pending, record);
+    case EventKind::stream_down: return on_stream(world, scheduled_event, record);
     case EventKind::stream_connect: {
-      const auto [first, second] = world.links().streams().ends(pending.argument);
+      const auto [first, second] = world.links().streams().ends(scheduled_event.argument);
       const bool is_reachable =
           world.can_connect(first, second) && world.links().mutually_reachable(first, second);
-      world.links().streams().connect(pending.argument, is_reachable, world.schedule(),
-                                      pending.cause);
+      world.links().streams().connect(scheduled_event.argument, is_reachable, world.schedule(),
+                                      scheduled_event.cause);
       return false;
     }
     case EventKind::stream_partition_timeout: {
-      const auto [first, second] = world.links().streams().endpoints_of_token(pending.argument);
+      const auto [first, second] =
+          world.links().streams().endpoints_of_token(scheduled_event.argument);
       const bool still_cut = !world.links().mutually_reachable(first, second);
-      world.links().streams().on_partition_timeout(pending.argument, still_cut, world.schedule(),
-                                                   pending.cause);
+      world.links().streams().on_partition_timeout(scheduled_event.argument, still_cut,
+                                                   world.schedule(), scheduled_event.cause);
       return false;
     }
-    case EventKind::disk_done: return on_disk_done(world, pending, record);
-    case EventKind::read_done: return on_read_done(world, pending, record);
-    case EventKind::client_request: return on_request(world, pending, record);
+    case EventKind::disk_done: return on_disk_done(world, scheduled_event, record);
+    case EventKind::read_done: return on_read_done(world, scheduled_event, record);
+    case EventKind::client_request: return on_request(world, scheduled_event, record);
     case EventKind::client_think:
     case EventKind::client_reply:
     case EventKind::disconnect_at_node:
     case EventKind::disconnect_at_client:
-    case EventKind::client_timeout: return on_client(world, pending, record);
-    case EventKind::fault: return begin_fault(world, pending, record);
-    case EventKind::fault_continues: return continue_fault(world, pending, record);
-    case EventKind::crash: return on_crash(world, pending, record);
-    case EventKind::fail_permanently: return on_permanent_fault(world, pending, record);
-    case EventKind::scripted_input: return on_scripted_input(world, pending, record);
+    case EventKind::client_timeout: return on_client(world, scheduled_event, record);
+    case EventKind::fault: return begin_fault(world, scheduled_event, record);
+    case EventKind::fault_continues: return continue_fault(world, scheduled_event, record);
+    case EventKind::crash: return on_crash(world, scheduled_event, record);
+    case EventKind::fail_permanently: return on_permanent_fault(world, scheduled_event, record);
+    case EventKind::scripted_input: return on_scripted_input(world, scheduled_event, record);
     case EventKind::recorded: break;  // dispatch() has handled it.
     case EventKind::resume: {
       Host& host = world.host(record.node);
@@ -337,22 +343,24 @@ bool handle_event(World& world, const ScheduledEvent& pending, StepRecord& recor
 
 }  // namespace
 
-bool dispatch(World& world, const ScheduledEvent& pending, StepRecord& record) {
-  if (pending.kind == EventKind::recorded) return world.replay().step(world, pending, record);
-  if (pending.node != 0) {
+bool dispatch(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
+  if (scheduled_event.kind == EventKind::recorded)
+    return world.replay().step(world, scheduled_event, record);
+  if (scheduled_event.node != 0) {
     Host& host = world.host(record.node);
-    if (is_stale_event(host, pending)) {
-      if (pending.kind == EventKind::read_done) host.disk.drop_read(pending.argument);
+    if (is_stale_event(host, scheduled_event)) {
+      if (scheduled_event.kind == EventKind::read_done)
+        host.disk.drop_read(scheduled_event.argument);
       return false;
     }
     // If a partition still holds earlier messages of this stream, queue this one behind them and
     // not in the paused node's backlog, where it would overtake them.
     const bool joins_held_queue =
-        pending.kind == EventKind::stream_message &&
-        world.links().streams().has_earlier_held_messages(pending.argument);
-    if (!joins_held_queue && defer(host, world.clients(), pending)) return false;
+        scheduled_event.kind == EventKind::stream_message &&
+        world.links().streams().has_earlier_held_messages(scheduled_event.argument);
+    if (!joins_held_queue && defer(host, world.clients(), scheduled_event)) return false;
   }
-  return handle_event(world, pending, record);
+  return handle_event(world, scheduled_event, record);
 }
 
 void dispatch_triggered_crash(World& world, StepRecord& record) {
@@ -364,7 +372,7 @@ void dispatch_triggered_crash(World& world, StepRecord& record) {
   record.node = trigger.node;
   record.what = NodeCrashed{.kind = trigger.crash};
   record.stopped = true;
-  record.kept = surviving_data(host, trigger.unsynced);
+  record.kept = surviving_unsynced_data(host, trigger.unsynced);
   if (!trigger.auto_restart) return;
   const FaultClass kind = trigger.loses_vote ? FaultClass::lost_vote : FaultClass::crash_at_io;
   world.faults().count(kind);

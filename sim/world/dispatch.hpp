@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 
 /// Returns false if the event had no effect or was deferred.
-bool dispatch(World& world, const ScheduledEvent& pending, StepRecord& record);
+bool dispatch(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 
 /// Executes the crash of a fired crash trigger, as a separate event right after the triggering one.
 void dispatch_triggered_crash(World& world, StepRecord& record);

@@ -13,9 +13,10 @@ const FaultEffect* find_effect(FaultClass kind,
   return nullptr;
 }
 
-bool begin_fault(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   const System& system = world.system();
-  auto fault = world.faults().draw(pending.argument, system.fault_target(world), world.schedule());
+  auto fault =
+      world.faults().draw(scheduled_event.argument, system.fault_target(world), world.schedule());
   if (!fault || !system.admit_fault(world, *fault)) return false;
   if (world.faults().is_scripted()) {
     const NodeId highest = world.members().highest();
@@ -32,20 +33,20 @@ bool begin_fault(World& world, const ScheduledEvent& pending, StepRecord& record
   return true;
 }
 
-bool continue_fault(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   if (world.healed()) return false;  // All faults have already been healed.
-  const OngoingFault ongoing = world.ongoing().at(pending.argument);
+  const OngoingFault ongoing = world.ongoing().at(scheduled_event.argument);
   const FaultEffect& effect = *world.system().fault_effect(ongoing.fault.kind);
   record.node = {};
   if (ongoing.next_phase_duration) {
-    return effect.next_phase(world, ongoing, pending.argument, record);
+    return effect.next_phase(world, ongoing, scheduled_event.argument, record);
   }
   if (ongoing.cut != 0) world.links().remove_cut(ongoing.cut, world.event_context());
   effect.end(world, ongoing.fault, record);
   return true;
 }
 
-Host& target_of(World& world, const Fault& fault, StepRecord& record) {
+Host& target_host_of(World& world, const Fault& fault, StepRecord& record) {
   record.node = fault.node;
   return world.host(fault.node);
 }

@@ -26,12 +26,12 @@ const FaultEffect* find_effect(FaultClass kind,
                                std::initializer_list<std::span<const FaultEffect>> tables);
 
 /// Handles EventKind::fault.
-bool begin_fault(World& world, const ScheduledEvent& pending, StepRecord& record);
+bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 /// Handles EventKind::fault_continues.
-bool continue_fault(World& world, const ScheduledEvent& pending, StepRecord& record);
+bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 
 /// The host that the fault hits. Also names its node in `record`.
-Host& target_of(World& world, const Fault& fault, StepRecord& record);
+Host& target_host_of(World& world, const Fault& fault, StepRecord& record);
 /// Crashes the node and schedules its restart.
 void crash_and_restart(World& world, Host& host, CrashKind kind, StepRecord& record);
 

@@ -53,26 +53,26 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
 
 }  // namespace
 
-bool on_datagram(World& world, const ScheduledEvent& pending, StepRecord& record) {
-  Message* message = world.links().handle_arrival(pending.argument);
+bool on_datagram(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
+  Message* message = world.links().handle_arrival(scheduled_event.argument);
   if (message == nullptr) return false;
   Host& host = world.host(record.node);
   if (host.running && !is_known_future_frame(host, *message)) {
     deliver_frame(world, host, *message, record);
   }
-  world.links().release(pending.argument);
+  world.links().release(scheduled_event.argument);
   return record.stepped;
 }
 
-bool on_stream_message(World& world, const ScheduledEvent& pending, StepRecord& record) {
-  const NodeId from = world.links().streams().message(pending.argument).from;
+bool on_stream_message(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
+  const NodeId from = world.links().streams().message(scheduled_event.argument).from;
   Message* message = world.links().streams().handle_arrival(
-      pending.argument, world.links().can_reach(from, record.node));
+      scheduled_event.argument, world.links().can_reach(from, record.node));
   if (message == nullptr) return false;
   Host& host = world.host(record.node);
   SNOWFLK_ASSERT(host.running);  // a crash breaks the stream
   if (!is_known_future_frame(host, *message)) deliver_frame(world, host, *message, record);
-  world.links().streams().release(pending.argument);
+  world.links().streams().release(scheduled_event.argument);
   return record.stepped;
 }
 

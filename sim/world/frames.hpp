@@ -7,7 +7,7 @@
 
 namespace snowflk::sim {
 
-bool on_datagram(World& world, const ScheduledEvent& pending, StepRecord& record);
-bool on_stream_message(World& world, const ScheduledEvent& pending, StepRecord& record);
+bool on_datagram(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
+bool on_stream_message(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 
 }  // namespace snowflk::sim

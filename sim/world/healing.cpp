@@ -44,15 +44,15 @@ void Healing::begin(World& world) {
 }
 
 // A node with a corrupt disk may refuse to participate, so it does not count towards the majority.
-std::vector<FaultyNode> choose_faulty_minority(World& world,
-                                               std::initializer_list<PermanentFault> exempt) {
+std::vector<FaultyNode> choose_faulty_minority(
+    World& world, std::initializer_list<PermanentFault> excluded_faults) {
   std::vector<FaultyNode> drawn;
   if (world.options().faults.permanent_faults_max == 0) return drawn;
   Prng& prng = world.faults().healing_stream();
   const u64 faulty_count = 1 + prng.below(world.options().faults.permanent_faults_max);
   std::vector<NodeId> order = world.nodes();
-  for (std::size_t left = order.size(); left > 1; --left) {
-    std::swap(order[left - 1], order[prng.below(left)]);
+  for (std::size_t remaining = order.size(); remaining > 1; --remaining) {
+    std::swap(order[remaining - 1], order[prng.below(remaining)]);
   }
   // Pick the leader first half of the time, to exercise failover.
   const auto found = std::ranges::find(order, world.leader());
@@ -68,7 +68,7 @@ std::vector<FaultyNode> choose_faulty_minority(World& world,
     if (chance_ppm(prng, world.options().faults.permanent_stall_ppm)) {
       fault = PermanentFault::disk_stalled;
     }
-    if (std::ranges::count(exempt, fault) != 0) fault = PermanentFault::down;
+    if (std::ranges::count(excluded_faults, fault) != 0) fault = PermanentFault::down;
     if (drawn.size() == faulty_count || world.has_permanent_fault(id)) continue;
     const u32 remaining_healthy = healthy & ~(1U << (id.value - 1));
     if (!world.is_majority(remaining_healthy)) continue;
@@ -83,7 +83,7 @@ void fail_permanently(World& world, const FaultyNode& faulty) {
   SNOWFLK_ASSERT(host.permanent_fault == PermanentFault::none);
   host.permanent_fault = faulty.fault;
   const u32 faulty_mask = node_mask_of(host.id);
-  const u32 others = ((1U << world.size()) - 1) & ~faulty_mask;
+  const u32 other_nodes_mask = ((1U << world.size()) - 1) & ~faulty_mask;
   const auto cut_off = [&](const Cut& cut) {
     world.links().cut_permanently(cut, world.event_context());
     host.cut_clients(true, world.schedule());
@@ -97,10 +97,10 @@ void fail_permanently(World& world, const FaultyNode& faulty) {
       }
       break;
     case PermanentFault::isolated:
-      cut_off({.from = faulty_mask, .to = others, .both_ways = true});
+      cut_off({.from = faulty_mask, .to = other_nodes_mask, .both_ways = true});
       break;
-    case PermanentFault::deaf: cut_off({.from = others, .to = faulty_mask}); break;
-    case PermanentFault::mute: cut_off({.from = faulty_mask, .to = others}); break;
+    case PermanentFault::deaf: cut_off({.from = other_nodes_mask, .to = faulty_mask}); break;
+    case PermanentFault::mute: cut_off({.from = faulty_mask, .to = other_nodes_mask}); break;
     case PermanentFault::frozen: host.paused = host.running; break;
     case PermanentFault::disk_full: host.set_disk_full(true); break;
     case PermanentFault::disk_stalled: host.stall_disk(world.now(), world.schedule()); break;

@@ -35,9 +35,9 @@ class Healing {
 };
 
 /// Randomly chooses nodes and permanent faults for them, always leaving a majority with intact
-/// disks. A fault listed in `exempt` is replaced by `down`.
-std::vector<FaultyNode> choose_faulty_minority(World& world,
-                                               std::initializer_list<PermanentFault> exempt);
+/// disks. A fault listed in `excluded_faults` is replaced by `down`.
+std::vector<FaultyNode> choose_faulty_minority(
+    World& world, std::initializer_list<PermanentFault> excluded_faults);
 /// Injects a permanent fault. REQUIRES: the node has none yet.
 void fail_permanently(World& world, const FaultyNode& faulty);
 /// Updates the set of nodes that clients avoid, after a membership change or healing.

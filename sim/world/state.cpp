@@ -18,9 +18,10 @@ Line take_line(std::string_view& rest) {
   const std::size_t end = rest.find('\n');
   const std::string_view line = rest.substr(0, end);
   rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
-  const std::size_t middle = line.find(" = ");
-  if (middle == std::string_view::npos) return Line{.part = line, .value = {}};
-  return Line{.part = line.substr(0, middle), .value = line.substr(middle + 3)};
+  const std::size_t separator_position = line.find(" = ");
+  if (separator_position == std::string_view::npos) return Line{.part = line, .value = {}};
+  return Line{.part = line.substr(0, separator_position),
+              .value = line.substr(separator_position + 3)};
 }
 
 /// The fields of a world's components are dumped as one flat list in this order, with unlisted

@@ -69,16 +69,16 @@ const Host& World::recorded_host(NodeId id) const {
 }
 
 NodeId World::leader() const {
-  NodeId found;
-  Term latest;
+  NodeId leader_id;
+  Term highest_term;
   for (const Host& host : supervisor_.hosts()) {
     const auto raft = host.running ? host.node->view() : std::nullopt;
     if (!raft || raft->role != raft::Role::leader) continue;
-    if (raft->term <= latest) continue;
-    latest = raft->term;
-    found = host.id;
+    if (raft->term <= highest_term) continue;
+    highest_term = raft->term;
+    leader_id = host.id;
   }
-  return found;
+  return leader_id;
 }
 
 bool World::idle() const {
@@ -137,11 +137,11 @@ bool World::run_next_event(VirtualTime limit, StepRecord& record) {
   if (supervisor_.crash_is_triggered()) {
     dispatch_triggered_crash(*this, record);
   } else {
-    const ScheduledEvent pending = schedule_.pop(limit);
-    record.cause = pending.cause;
+    const ScheduledEvent scheduled_event = schedule_.pop(limit);
+    record.cause = scheduled_event.cause;
     record.at = schedule_.now();
-    record.node = NodeId{pending.node};
-    if (!dispatch(*this, pending, record)) return false;
+    record.node = NodeId{scheduled_event.node};
+    if (!dispatch(*this, scheduled_event, record)) return false;
   }
   static const node::Effects kNone;
   record.effects = record.stepped ? &buffers_.effects : &kNone;

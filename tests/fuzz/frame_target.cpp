@@ -22,7 +22,8 @@ void decode_one(Bytes bytes) {
   std::vector<std::byte> again;
   if (const auto* said = std::get_if<wire::Directories>(&frame->body)) {
     const auto introduced = node::PeerHandshake::of(frame->from, *said);
-    SNOWFLK_ASSERT(!introduced || introduced->table.rows.size() <= bitcask::kKnownDirectoriesMax);
+    SNOWFLK_ASSERT(!introduced ||
+                   introduced->table.known_directories.size() <= bitcask::kKnownDirectoriesMax);
   }
   const wire::Sender sender{.cluster = kCluster, .self = frame->from};
   if (const auto* append = std::get_if<wire::AppendEntriesView>(&frame->body)) {

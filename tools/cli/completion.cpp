@@ -68,11 +68,11 @@ complete -c {0} -n '__{0}_offers >/dev/null' -f -a '(__{0}_offers)'
 /// Quotes `text` as a single-line word for zsh and fish.
 std::string quoted_description(std::string_view text) {
   std::string word = "'";
-  for (const char each : text) {
-    if (each == '\'' || each == '\\') {
-      word += fmt::format("'\\{}'", each);
+  for (const char character : text) {
+    if (character == '\'' || character == '\\') {
+      word += fmt::format("'\\{}'", character);
     } else {
-      word += each == '\n' ? ' ' : each;
+      word += character == '\n' ? ' ' : character;
     }
   }
   return word + "'";

@@ -79,14 +79,14 @@ Exit write_man_pages(const CLI::App& root, const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return fail_with(fmt::format("{}: {}", directory, error.message()));
-  for (std::vector<const CLI::App*> pending{&root}; !pending.empty();) {
-    const CLI::App& command = *pending.back();
-    pending.pop_back();
+  for (std::vector<const CLI::App*> commands_to_visit{&root}; !commands_to_visit.empty();) {
+    const CLI::App& command = *commands_to_visit.back();
+    commands_to_visit.pop_back();
     std::vector<std::string> related;
     if (&command != &root) related.push_back(full_command_name(*command.get_parent()));
     for (const CLI::App* each : subcommands_of(command)) {
       related.push_back(full_command_name(*each));
-      pending.push_back(each);
+      commands_to_visit.push_back(each);
     }
     const std::string name = full_command_name(command);
     const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),

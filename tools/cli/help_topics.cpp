@@ -17,29 +17,29 @@ namespace {
 
 /// The properties in the order of the reference manual.
 std::vector<sim::PropertySpec> listed_properties() {
-  std::vector<sim::PropertySpec> rows;
-  for (const sim::PropertySpec& row : sim::kProperties) {
-    if (row.kind.empty()) continue;
-    rows.insert(std::ranges::find(rows, row.documented_before_property, &sim::PropertySpec::name),
-                row);
+  std::vector<sim::PropertySpec> specs;
+  for (const sim::PropertySpec& spec : sim::kProperties) {
+    if (spec.kind.empty()) continue;
+    specs.insert(
+        std::ranges::find(specs, spec.documented_before_property, &sim::PropertySpec::name), spec);
   }
-  return rows;
+  return specs;
 }
 
 std::string property_tables() {
   std::string text;
   std::optional<sim::PropertyGroup> group;
-  for (const sim::PropertySpec& row : listed_properties()) {
-    if (std::exchange(group, row.group) != row.group) {
+  for (const sim::PropertySpec& spec : listed_properties()) {
+    if (std::exchange(group, spec.group) != spec.group) {
       if (!text.empty()) text += '\n';
-      text += fmt::format("## {}\n\n", sim::kPropertyGroupTitles[static_cast<u8>(row.group)]);
+      text += fmt::format("## {}\n\n", sim::kPropertyGroupTitles[static_cast<u8>(spec.group)]);
       text += "| property | kind | what must hold |\n| --- | --- | --- |\n";
     }
-    text += fmt::format("| `{}` | {} | {} |\n", row.name, row.kind, row.rule);
+    text += fmt::format("| `{}` | {} | {} |\n", spec.name, spec.kind, spec.rule);
   }
   text += "\n## Why a property was not checked\n\n| reason | meaning |\n| --- | --- |\n";
-  for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
-    text += fmt::format("| `{}` | {} |\n", name_of(row.skip_reason), row.meaning);
+  for (const sim::SkipReasonInfo& spec : sim::skip_reason_infos()) {
+    text += fmt::format("| `{}` | {} |\n", name_of(spec.skip_reason), spec.meaning);
   }
   return text;
 }
@@ -83,20 +83,20 @@ std::string suggest_table_or_row(const std::string& tables, std::string_view wor
 
 std::string suggest_topic(std::string_view word) {
   std::vector<std::string_view> names{"scenario", "checks"};
-  for (const sim::PropertySpec& row : listed_properties()) names.push_back(row.name);
+  for (const sim::PropertySpec& spec : listed_properties()) names.push_back(spec.name);
   const auto closest = nearest(word, names);
   return closest ? fmt::format("The nearest help topic is \"{}\".", *closest)
                  : R"(The other help topics are "scenario" and "checks".)";
 }
 
 std::string property_help(std::string_view name) {
-  if (const sim::PropertySpec* row = sim::find_property(name)) {
-    if (row->kind.empty()) return property_help(row->rule);
-    return fmt::format("{} ({}): {}", row->name, row->kind, row->rule);
+  if (const sim::PropertySpec* spec = sim::find_property(name)) {
+    if (spec->kind.empty()) return property_help(spec->rule);
+    return fmt::format("{} ({}): {}", spec->name, spec->kind, spec->rule);
   }
-  for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
-    if (name_of(row.skip_reason) == name) {
-      return fmt::format("{} (skip reason): {}", name, row.meaning);
+  for (const sim::SkipReasonInfo& spec : sim::skip_reason_infos()) {
+    if (name_of(spec.skip_reason) == name) {
+      return fmt::format("{} (skip reason): {}", name, spec.meaning);
     }
   }
   return {};

@@ -30,13 +30,13 @@ std::vector<Enum> enumerators() {
 }
 
 void print_recovery_cases() {
-  for (const auto standing : enumerators<bitcask::DurabilityProof>()) {
-    for (const auto head : enumerators<bitcask::BatchHeaderState>()) {
+  for (const auto durability : enumerators<bitcask::DurabilityProof>()) {
+    for (const auto header_state : enumerators<bitcask::BatchHeaderState>()) {
       for (const auto body : enumerators<bitcask::RegionBody>()) {
-        if (!is_valid_combination(head, body)) continue;
-        const auto [verdict, rule] = classify(standing, head, body);
-        print_row("recovery", name_of(standing), name_of(head), name_of(body), name_of(verdict),
-                  rule);
+        if (!is_valid_combination(header_state, body)) continue;
+        const auto [verdict, rule] = classify(durability, header_state, body);
+        print_row("recovery", name_of(durability), name_of(header_state), name_of(body),
+                  name_of(verdict), rule);
       }
     }
   }
@@ -44,13 +44,14 @@ void print_recovery_cases() {
 
 template <class Message>
 std::string first_version() {
-  if constexpr (requires { Message::kSince; }) return std::to_string(Message::kSince);
+  if constexpr (requires { Message::kMinProtocolVersion; })
+    return std::to_string(Message::kMinProtocolVersion);
   return "";
 }
 
 template <class Message>
 void print_message() {
-  with_fields<Message>([](const auto&... field) {
+  apply_to_fields<Message>([](const auto&... field) {
     print_row("message", int{Message::kFrameKind}, Message::kName, first_version<Message>(),
               field.name...);
   });

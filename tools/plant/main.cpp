@@ -40,12 +40,12 @@ bool write_if_changed(const fs::path& file, const std::string& text) {
   return false;
 }
 
-Tree read_source_tree(const fs::path& top) {
+Tree read_source_tree(const fs::path& repo_root) {
   std::vector<File> files;
   for (const char* folder : {"core", "sim"}) {
-    for (const auto& entry : fs::recursive_directory_iterator{top / folder}) {
+    for (const auto& entry : fs::recursive_directory_iterator{repo_root / folder}) {
       if (entry.path().extension() != ".cpp") continue;
-      files.push_back({fs::relative(entry.path(), top).string(), text_of(entry.path())});
+      files.push_back({fs::relative(entry.path(), repo_root).string(), text_of(entry.path())});
     }
   }
   return Tree{std::move(files)};
@@ -67,7 +67,7 @@ bool is_eligible_for_mutation(const std::string& path) {
          !is_below("core/bitcask/testing/") && !path.ends_with("/invariants.cpp");
 }
 
-bool write_random_mutants(const Tree& tree, const std::string& seed, std::size_t wanted,
+bool write_random_mutants(const Tree& tree, const std::string& seed, std::size_t mutant_count,
                           const fs::path& folder) {
   std::vector<Change> changes;
   for (const File& file : tree.files()) {
@@ -77,7 +77,7 @@ bool write_random_mutants(const Tree& tree, const std::string& seed, std::size_t
   }
   shuffle(changes, seed);
   std::size_t mutants_written = 0;
-  for (std::size_t at = 0; at < changes.size() && mutants_written < wanted; ++at) {
+  for (std::size_t at = 0; at < changes.size() && mutants_written < mutant_count; ++at) {
     const File& file = *std::ranges::find(tree.files(), changes[at].path, &File::path);
     const std::string mutant = mutant_file_text(changes[at], file, tree);
     if (mutant.empty()) continue;
@@ -90,40 +90,39 @@ bool write_random_mutants(const Tree& tree, const std::string& seed, std::size_t
   return true;
 }
 
-bool run(const std::vector<std::string>& words) {
-  const fs::path top = words[1];
-  const Tree tree = read_source_tree(top);
-  if (words[0] == "draw") {
-    return write_random_mutants(tree, words[2], std::strtoul(words[3].c_str(), nullptr, 10),
-                                words[4]);
+bool run(const std::vector<std::string>& args) {
+  const fs::path repo_root = args[1];
+  const Tree tree = read_source_tree(repo_root);
+  if (args[0] == "draw") {
+    return write_random_mutants(tree, args[2], std::strtoul(args[3].c_str(), nullptr, 10), args[4]);
   }
-  bool done = true;
-  const std::size_t end = words[0] == "where" ? words.size() : 3;
+  bool succeeded = true;
+  const std::size_t end = args[0] == "where" ? args.size() : 3;
   for (std::size_t at = 2; at < end; ++at) {
-    const std::vector<File> changed = files_changed_by_mutant(tree, words[at]);
-    done = done && !changed.empty();
-    std::string joined;
+    const std::vector<File> changed = files_changed_by_mutant(tree, args[at]);
+    succeeded = succeeded && !changed.empty();
+    std::string concatenated_sources;
     for (const File& file : changed) {
-      if (words[0] == "edit") done = write_if_changed(top / file.path, file.text) && done;
-      if (words[0] != "copy") std::cout << words[at] << " " << file.path << "\n";
-      joined += "#line 1 \"" + file.path + "\"\n" + file.text;
+      if (args[0] == "edit")
+        succeeded = write_if_changed(repo_root / file.path, file.text) && succeeded;
+      if (args[0] != "copy") std::cout << args[at] << " " << file.path << "\n";
+      concatenated_sources += "#line 1 \"" + file.path + "\"\n" + file.text;
     }
-    if (words[0] == "copy") done = done && write_if_changed(words[3], joined);
+    if (args[0] == "copy") succeeded = succeeded && write_if_changed(args[3], concatenated_sources);
   }
-  return done;
+  return succeeded;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::vector<std::string> words(argv + 1, argv + argc);
+  const std::vector<std::string> args(argv + 1, argv + argc);
   const bool is_valid_usage =
-      words.size() >= 3 &&
-      (words[0] == "where" || (words[0] == "copy" && words.size() == 4) ||
-       (words[0] == "edit" && words.size() == 3) || (words[0] == "draw" && words.size() == 5));
-  if (is_valid_usage && fs::is_directory(words[1] + "/core") &&
-      fs::is_directory(words[1] + "/sim")) {
-    return run(words) ? 0 : 1;
+      args.size() >= 3 &&
+      (args[0] == "where" || (args[0] == "copy" && args.size() == 4) ||
+       (args[0] == "edit" && args.size() == 3) || (args[0] == "draw" && args.size() == 5));
+  if (is_valid_usage && fs::is_directory(args[1] + "/core") && fs::is_directory(args[1] + "/sim")) {
+    return run(args) ? 0 : 1;
   }
   std::cerr << "usage: snowflk_plant where TOP MUTANT... | copy TOP MUTANT OUTPUT | edit TOP "
                "MUTANT | draw TOP SEED N FOLDER\n";

@@ -18,7 +18,7 @@ struct StrippedCode {
   std::vector<std::size_t> offsets;  // each character's offset in the original text
 };
 
-StrippedCode code_of(std::string_view text) {
+StrippedCode strip_code(std::string_view text) {
   StrippedCode code;
   bool in_string = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -55,15 +55,15 @@ std::expected<std::vector<Edit>, std::string> parse_mutant_edits(std::string_vie
 
 /// Returns false if `text` does not contain `edit.find`.
 bool apply(const Edit& edit, std::string& text) {
-  const StrippedCode code = code_of(text);
-  const std::string wanted = code_of(edit.find).text;
-  const std::size_t at = code.text.find(wanted);
+  const StrippedCode code = strip_code(text);
+  const std::string pattern = strip_code(edit.find).text;
+  const std::size_t at = code.text.find(pattern);
   if (at == std::string::npos) return false;
   std::string replacement = edit.replace;
   replacement.erase(0, replacement.find_first_not_of(" \n"));
-  const StrippedCode kept = code_of(replacement);
-  replacement.resize(kept.offsets.empty() ? 0 : kept.offsets.back() + 1);
-  text.replace(code.offsets[at], code.offsets[at + wanted.size() - 1] + 1 - code.offsets[at],
+  const StrippedCode replacement_code = strip_code(replacement);
+  replacement.resize(replacement_code.offsets.empty() ? 0 : replacement_code.offsets.back() + 1);
+  text.replace(code.offsets[at], code.offsets[at + pattern.size() - 1] + 1 - code.offsets[at],
                replacement);
   return true;
 }
@@ -71,8 +71,8 @@ bool apply(const Edit& edit, std::string& text) {
 }  // namespace
 
 Tree::Tree(std::vector<File> files) : files_(std::move(files)) {
-  code_.reserve(files_.size());
-  for (const File& file : files_) code_.push_back(code_of(file.text).text);
+  stripped_code_.reserve(files_.size());
+  for (const File& file : files_) stripped_code_.push_back(strip_code(file.text).text);
 }
 
 std::expected<std::vector<File>, std::string> Tree::with(std::string_view mutant) const {
@@ -80,11 +80,12 @@ std::expected<std::vector<File>, std::string> Tree::with(std::string_view mutant
   if (!edits) return std::unexpected{edits.error()};
   std::vector<File> changed;
   for (const Edit& edit : *edits) {
-    const std::string wanted = code_of(edit.find).text;
-    if (wanted.empty()) return std::unexpected{"a 'find:' block is empty"};
+    const std::string pattern = strip_code(edit.find).text;
+    if (pattern.empty()) return std::unexpected{"a 'find:' block is empty"};
     std::vector<const File*> found;
     for (std::size_t file = 0; file < files_.size(); ++file) {
-      for (std::size_t at = 0; (at = code_[file].find(wanted, at)) != std::string::npos; ++at) {
+      for (std::size_t at = 0; (at = stripped_code_[file].find(pattern, at)) != std::string::npos;
+           ++at) {
         found.push_back(&files_[file]);
       }
     }

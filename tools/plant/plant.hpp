@@ -26,7 +26,7 @@ class Tree {
 
  private:
   std::vector<File> files_;
-  std::vector<std::string> code_;  // each file's text without whitespace and comments
+  std::vector<std::string> stripped_code_;  // each file's text without whitespace and comments
 };
 
 }  // namespace snowflk::plant

@@ -28,11 +28,11 @@ Text stripped_line(Text line) {
   return line.substr(0, line.find_last_not_of(' ') + 1);
 }
 
-/// Finds the first `wanted` at or after `from` that is at the same bracket depth as `from`.
-std::size_t find_at_same_depth(Text code, Text wanted, std::size_t from) {
+/// Finds the first `pattern` at or after `from` that is at the same bracket depth as `from`.
+std::size_t find_at_same_depth(Text code, Text pattern, std::size_t from) {
   int depth = 0;
   for (std::size_t at = from; at < code.size() && depth >= 0; ++at) {
-    if (depth == 0 && code.substr(at).starts_with(wanted)) return at;
+    if (depth == 0 && code.substr(at).starts_with(pattern)) return at;
     if (Text{"([{"}.contains(code[at])) depth += 1;
     if (Text{")]}"}.contains(code[at])) depth -= 1;
   }
@@ -52,20 +52,21 @@ bool is_whole_statement(Text code) {
 class LineMutator {
  public:
   LineMutator(Text code, Change place, std::vector<Change>& changes)
-      : code_(code), place_(std::move(place)), changes_(changes) {}
+      : code_(code), change_template_(std::move(place)), changes_(changes) {}
 
   void drop_statement() {
     if (is_whole_statement(code_)) add("a statement is dropped", 0, code_.size(), "{}");
   }
 
   void change_condition() {
-    for (const Text head : {"if (", "} else if (", "while ("}) {
-      if (!code_.starts_with(head)) continue;
-      const std::size_t end = find_at_same_depth(code_, ")", head.size());
-      const Text condition = code_.substr(head.size(), end - head.size());
+    for (const Text keyword_prefix : {"if (", "} else if (", "while ("}) {
+      if (!code_.starts_with(keyword_prefix)) continue;
+      const std::size_t end = find_at_same_depth(code_, ")", keyword_prefix.size());
+      const Text condition = code_.substr(keyword_prefix.size(), end - keyword_prefix.size());
       if (end == kNotFound || condition.contains(" = ")) return;
-      add("a condition is negated", head.size(), end, "!(" + std::string{condition} + ")");
-      drop_operand(head.size(), end);
+      add("a condition is negated", keyword_prefix.size(), end,
+          "!(" + std::string{condition} + ")");
+      drop_operand(keyword_prefix.size(), end);
     }
     if (!code_.ends_with(';')) return;
     if (code_.starts_with("return ")) drop_operand(Text{"return "}.size(), code_.size() - 1);
@@ -115,7 +116,7 @@ class LineMutator {
   }
 
   void add(Text rule, std::size_t begin, std::size_t end, const std::string& replacement) {
-    Change change = place_;
+    Change change = change_template_;
     change.rule = rule;
     change.before = code_;
     change.after =
@@ -124,7 +125,7 @@ class LineMutator {
   }
 
   Text code_;
-  Change place_;
+  Change change_template_;
   std::vector<Change>& changes_;
 };
 
@@ -141,11 +142,11 @@ std::vector<Change> possible_mutations_of(const File& file) {
     is_exempt = (is_exempt && !starts_statement) || code.contains("SNOWFLK_") ||
                 code.contains("static_assert") || code.contains("constexpr");
     if (!is_exempt && lines[at].starts_with("  ")) {
-      LineMutator rules{code, {.path = file.path, .line = at + 1}, changes};
-      if (starts_statement) rules.drop_statement();
-      if (starts_statement) rules.change_condition();
-      if (!code.contains('"')) rules.shift_bounds();
-      rules.leave_out_sync();
+      LineMutator mutator{code, {.path = file.path, .line = at + 1}, changes};
+      if (starts_statement) mutator.drop_statement();
+      if (starts_statement) mutator.change_condition();
+      if (!code.contains('"')) mutator.shift_bounds();
+      mutator.leave_out_sync();
     }
     starts_statement = Text{";{}:"}.contains(code.back());
   }

@@ -15,9 +15,9 @@ u64 code_offset(const void* code) {
   return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(&code_offset);
 }
 
-void record_comparison(const void* code, u64 one, u64 other) {
+void record_comparison(const void* code, u64 lhs, u64 rhs) {
   // A call instruction is five bytes long, so each of the five outcomes gets its own address.
-  const u64 comparison_outcome = one - other + 1 <= 2 ? one - other + 1 : one < other ? 3 : 4;
+  const u64 comparison_outcome = lhs - rhs + 1 <= 2 ? lhs - rhs + 1 : lhs < rhs ? 3 : 4;
   record_code_coverage(code_offset(code) - comparison_outcome);
 }
 
@@ -29,18 +29,21 @@ extern "C" {
 
 void __sanitizer_cov_trace_pc() {
   constexpr u64 kLocalJumpBytesMax = 2048;  // An edge from further away is a call or a return.
-  static u64 last = 0;
-  const u64 place = code_offset(__builtin_return_address(0));
-  const u64 step = place - std::exchange(last, place) + kLocalJumpBytesMax;
-  record_code_coverage(place + (step < 2 * kLocalJumpBytesMax ? step % 64 * 4099 : 0));
+  static u64 previous_block_offset = 0;
+  const u64 block_offset = code_offset(__builtin_return_address(0));
+  const u64 biased_jump_distance =
+      block_offset - std::exchange(previous_block_offset, block_offset) + kLocalJumpBytesMax;
+  record_code_coverage(block_offset + (biased_jump_distance < 2 * kLocalJumpBytesMax
+                                           ? biased_jump_distance % 64 * 4099
+                                           : 0));
 }
 
-#define SNOWFLK_TRACE(bytes, Type)                                    \
-  void __sanitizer_cov_trace_cmp##bytes(Type one, Type other) {       \
-    record_comparison(__builtin_return_address(0), one, other);       \
-  }                                                                   \
-  void __sanitizer_cov_trace_const_cmp##bytes(Type one, Type other) { \
-    record_comparison(__builtin_return_address(0), one, other);       \
+#define SNOWFLK_TRACE(bytes, Type)                                  \
+  void __sanitizer_cov_trace_cmp##bytes(Type lhs, Type rhs) {       \
+    record_comparison(__builtin_return_address(0), lhs, rhs);       \
+  }                                                                 \
+  void __sanitizer_cov_trace_const_cmp##bytes(Type lhs, Type rhs) { \
+    record_comparison(__builtin_return_address(0), lhs, rhs);       \
   }
 SNOWFLK_TRACE(1, std::uint8_t)
 SNOWFLK_TRACE(2, std::uint16_t)

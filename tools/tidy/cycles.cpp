@@ -49,13 +49,13 @@ std::vector<Dependency> dependencies_of(const Source& source) {
       !source.path.ends_with(".cc")) {
     return {};
   }
-  const std::string code = is_typescript ? source.text : code_of(source.text);
+  const std::string code = is_typescript ? source.text : blank_comments_and_literals(source.text);
   std::vector<Dependency> dependencies;
-  int number = 0;
+  int line_number = 0;
   for (const std::string_view line : lines_of(code)) {
-    ++number;
+    ++line_number;
     std::string target = is_typescript ? import_target(source.path, line) : include_target(line);
-    if (!target.empty()) dependencies.push_back({source.path, number, std::move(target)});
+    if (!target.empty()) dependencies.push_back({source.path, line_number, std::move(target)});
   }
   return dependencies;
 }

@@ -65,8 +65,9 @@ const std::array kLayers{
             "testing"}},
     Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "convergence"}},
-    Layers{"sim/systems",
-           {"raft", "core_raft", "full", "light", "raft_only", "user", "user_raft", "user_store"}},
+    Layers{
+        "sim/systems",
+        {"raft", "core_raft", "full", "in_memory", "raft_only", "user", "user_raft", "user_store"}},
     Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",
            {"base", "run", "node", "gallery", "campaign", "explore", "replay", "shrink", "hunt",
@@ -78,14 +79,15 @@ const std::array kLayers{
 constexpr std::array<std::string_view, 3> kCoreHeadersWithDot{"nmmintrin.h", "immintrin.h",
                                                               "cpuid.h"};
 
-bool is_under(std::string_view path, std::string_view place) {
-  return path == place || (path.starts_with(place) && path.substr(place.size()).starts_with("/"));
+bool is_under(std::string_view path, std::string_view path_prefix) {
+  return path == path_prefix ||
+         (path.starts_with(path_prefix) && path.substr(path_prefix.size()).starts_with("/"));
 }
 
 const IncludeRule* include_rule_for(std::string_view path) {
-  const auto* row = std::ranges::find_if(
+  const auto* matching_rule = std::ranges::find_if(
       kIncludeRules, [&](const IncludeRule& rule) { return is_under(path, rule.from); });
-  return row == kIncludeRules.end() ? nullptr : row;
+  return matching_rule == kIncludeRules.end() ? nullptr : matching_rule;
 }
 
 /// The name between `open` and `close` in an #include line; empty for any other line.
@@ -119,8 +121,8 @@ std::string include_error(const IncludeRule& rule, std::string_view path, std::s
     return "include \"" + std::string{header} + "\" by its path from the top of the tree";
   }
   if (is_under(header, rule.from)) return sublayer_error(path, header);
-  for (const std::string_view place : rule.to) {
-    if (is_under(header, place)) return {};
+  for (const std::string_view path_prefix : rule.to) {
+    if (is_under(header, path_prefix)) return {};
   }
   return forbidden_include_message(rule.from, header);
 }
@@ -131,42 +133,42 @@ std::vector<Finding> check_layering(const Source& source) {
   const IncludeRule* rule = include_rule_for(source.path);
   if (rule == nullptr) return {};
   std::vector<Finding> findings;
-  const std::string code = code_of(source.text);
-  int number = 0;
+  const std::string code = blank_comments_and_literals(source.text);
+  int line_number = 0;
   for (const std::string_view line : lines_of(code)) {
-    ++number;
+    ++line_number;
     if (const auto header = included_header_name(line, '"', '"'); !header.empty()) {
       const std::string message = include_error(*rule, source.path, header);
-      if (!message.empty()) findings.push_back({source.path, number, message});
+      if (!message.empty()) findings.push_back({source.path, line_number, message});
     }
-    const auto system = included_header_name(line, '<', '>');
+    const auto system_header = included_header_name(line, '<', '>');
     const bool is_standard_header =
-        system.find_first_of("./") == std::string_view::npos ||
-        std::ranges::find(kCoreHeadersWithDot, system) != kCoreHeadersWithDot.end();
+        system_header.find_first_of("./") == std::string_view::npos ||
+        std::ranges::find(kCoreHeadersWithDot, system_header) != kCoreHeadersWithDot.end();
     // Optional adapter headers may include their test framework.
     const bool is_test_framework_adapter =
-        (source.path == "core/public/snowflk/rapidcheck.hpp" && system == "rapidcheck.h") ||
+        (source.path == "core/public/snowflk/rapidcheck.hpp" && system_header == "rapidcheck.h") ||
         (is_under(source.path, "core/public/snowflk/frameworks") &&
          !source.path.ends_with("/hooks.hpp"));
     if (is_under(source.path, "core") && !is_standard_header && !is_test_framework_adapter) {
       findings.push_back(
-          {source.path, number,
-           "core may include only the standard library, not <" + std::string{system} + ">"});
+          {source.path, line_number,
+           "core may include only the standard library, not <" + std::string{system_header} + ">"});
     }
   }
   return findings;
 }
 
 std::vector<Finding> check_unused_headers(std::span<const Source> sources) {
-  std::vector<std::string_view> needed;
+  std::vector<std::string_view> included_headers;
   for (const Source& source : sources) {
     for (const std::string_view line : lines_of(source.text)) {
       if (const auto header = included_header_name(line, '"', '"'); !header.empty()) {
-        needed.push_back(header);
+        included_headers.push_back(header);
       }
     }
   }
-  std::ranges::sort(needed);
+  std::ranges::sort(included_headers);
   std::vector<Finding> findings;
   for (const Source& source : sources) {
     if (!source.path.ends_with(".hpp")) continue;
@@ -176,7 +178,7 @@ std::vector<Finding> check_unused_headers(std::span<const Source> sources) {
         name.starts_with(kPublicHeaderFolder)) {
       name.remove_prefix(kPublicHeaderFolder.size());
     }
-    if (std::ranges::binary_search(needed, name)) continue;
+    if (std::ranges::binary_search(included_headers, name)) continue;
     findings.push_back({source.path, 0, "unused header: remove it"});
   }
   return findings;

@@ -64,7 +64,7 @@ SourceStats source_stats_of(std::span<const Source> sources) {
       stats.longest = source.path;
     }
     if (!source.path.starts_with("core/")) continue;
-    const std::string code = code_of(source.text);
+    const std::string code = blank_comments_and_literals(source.text);
     for (const std::string_view line : lines_of(code)) {
       stats.core_lines += line.find_first_not_of(' ') != std::string_view::npos ? 1 : 0;
       stats.core_asserts += line.find("SNOWFLK_ASSERT(") != std::string_view::npos ? 1 : 0;

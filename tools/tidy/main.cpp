@@ -25,9 +25,9 @@ constexpr const char* kCheckedPaths[] = {
     "core",      "sim",   "real", "tools",          "tests",    "docs",
     "scenarios", "cmake", ".ci",  "CMakeLists.txt", "README.md"};
 
-Source read_source(const fs::path& top, const fs::path& file) {
+Source read_source(const fs::path& repo_root, const fs::path& file) {
   std::ifstream stream(file, std::ios::binary);
-  return {fs::relative(file, top).generic_string(),
+  return {fs::relative(file, repo_root).generic_string(),
           std::string{std::istreambuf_iterator<char>{stream}, std::istreambuf_iterator<char>{}}};
 }
 
@@ -39,15 +39,15 @@ bool is_excluded(const fs::path& file) {
          });
 }
 
-std::vector<Source> read_tree(const fs::path& top) {
+std::vector<Source> read_tree(const fs::path& repo_root) {
   std::vector<Source> sources;
-  for (const char* place : kCheckedPaths) {
-    const fs::path path = top / place;
-    if (fs::is_regular_file(path)) sources.push_back(read_source(top, path));
+  for (const char* checked_path : kCheckedPaths) {
+    const fs::path path = repo_root / checked_path;
+    if (fs::is_regular_file(path)) sources.push_back(read_source(repo_root, path));
     if (!fs::is_directory(path)) continue;
     for (const auto& entry : fs::recursive_directory_iterator(path)) {
       if (entry.is_regular_file() && !is_excluded(entry.path())) {
-        sources.push_back(read_source(top, entry.path()));
+        sources.push_back(read_source(repo_root, entry.path()));
       }
     }
   }
@@ -60,15 +60,15 @@ int report(const std::vector<Finding>& findings) {
   return findings.empty() ? 0 : 1;
 }
 
-int check_tree(const fs::path& top) {
-  if (!fs::is_directory(top / "core")) {
-    std::cerr << "snowflk_tidy: no core/ in " << top.string() << "\n";
+int check_tree(const fs::path& repo_root) {
+  if (!fs::is_directory(repo_root / "core")) {
+    std::cerr << "snowflk_tidy: no core/ in " << repo_root.string() << "\n";
     return 2;
   }
-  const std::vector<Source> sources = read_tree(top);
+  const std::vector<Source> sources = read_tree(repo_root);
   std::vector<Finding> findings;
-  const auto add = [&](const std::vector<Finding>& more) {
-    findings.insert(findings.end(), more.begin(), more.end());
+  const auto add = [&](const std::vector<Finding>& new_findings) {
+    findings.insert(findings.end(), new_findings.begin(), new_findings.end());
   };
   for (const Source& source : sources) {
     add(snowflk::tidy::check_layering(source));
@@ -88,8 +88,9 @@ std::optional<std::string> output_of(const std::string& command) {
   if (!pipe) return std::nullopt;
   std::string text;
   char buffer[4096];
-  for (std::size_t got = 0; (got = std::fread(buffer, 1, sizeof buffer, pipe.get())) > 0;) {
-    text.append(buffer, got);
+  for (std::size_t bytes_read = 0;
+       (bytes_read = std::fread(buffer, 1, sizeof buffer, pipe.get())) > 0;) {
+    text.append(buffer, bytes_read);
   }
   return text;
 }
@@ -110,9 +111,9 @@ int check_archive(const std::string& archive) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::vector<std::string> words(argv + 1, argv + argc);
-  if (words.size() == 2 && words[0] == "tree") return check_tree(words[1]);
-  if (words.size() == 2 && words[0] == "symbols") return check_archive(words[1]);
+  const std::vector<std::string> args(argv + 1, argv + argc);
+  if (args.size() == 2 && args[0] == "tree") return check_tree(args[1]);
+  if (args.size() == 2 && args[0] == "symbols") return check_archive(args[1]);
   std::cerr << "usage: snowflk_tidy tree TOP | snowflk_tidy symbols ARCHIVE\n";
   return 2;
 }

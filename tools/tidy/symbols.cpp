@@ -43,7 +43,7 @@ constexpr std::array kAllowedPrefixes{
     std::string_view{"_GLOBAL_OFFSET_TABLE_"},
 };
 
-bool allowed(std::string_view symbol) {
+bool is_allowed_symbol(std::string_view symbol) {
   if (std::ranges::find(kAllowedSymbols, symbol) != kAllowedSymbols.end()) return true;
   return std::ranges::any_of(kAllowedPrefixes,
                              [&](std::string_view start) { return symbol.starts_with(start); });
@@ -52,7 +52,7 @@ bool allowed(std::string_view symbol) {
 }  // namespace
 
 std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm) {
-  std::set<std::string_view> defined;
+  std::set<std::string_view> defined_symbols;
   std::set<std::string_view> undefined_symbols;
   for (const std::string_view line : lines_of(nm)) {
     const std::size_t name_end = line.find(' ');
@@ -61,13 +61,14 @@ std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm
     const char type = line[name_end + 1];
     if (line.ends_with(':')) continue;
     const bool is_undefined = type == 'U' || type == 'w' || type == 'v';
-    (is_undefined ? undefined_symbols : defined).insert(line.substr(0, name_end));
+    (is_undefined ? undefined_symbols : defined_symbols).insert(line.substr(0, name_end));
   }
   std::vector<Finding> findings;
   const std::string path{archive};
-  if (defined.empty()) findings.push_back({path, 0, "no symbols at all: is it an archive?"});
+  if (defined_symbols.empty())
+    findings.push_back({path, 0, "no symbols at all: is it an archive?"});
   for (const std::string_view symbol : undefined_symbols) {
-    if (defined.contains(symbol) || allowed(symbol)) continue;
+    if (defined_symbols.contains(symbol) || is_allowed_symbol(symbol)) continue;
     findings.push_back(
         {path, 0, "imports " + std::string{symbol} + ", which is not on the core's allowlist"});
   }

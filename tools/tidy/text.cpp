@@ -25,7 +25,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 namespace {
 
 /// Replaces [from, to) of `code` with spaces, keeping newlines. Returns the end position.
-std::size_t blank(std::string& code, std::size_t from, std::size_t to) {
+std::size_t blank_out(std::string& code, std::size_t from, std::size_t to) {
   to = std::min(to, code.size());
   for (std::size_t i = from; i < to; ++i) {
     if (code[i] != '\n') code[i] = ' ';
@@ -61,27 +61,27 @@ bool is_word_char(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
-std::string code_of(std::string_view text) {
+std::string blank_comments_and_literals(std::string_view text) {
   std::string code{text};
   std::size_t at = 0;
   while (at < text.size()) {
     const std::string_view rest = text.substr(at);
     if (rest.starts_with("//")) {
-      at = blank(code, at, std::min(text.find('\n', at), text.size()));
+      at = blank_out(code, at, std::min(text.find('\n', at), text.size()));
     } else if (rest.starts_with("/*")) {
-      at = blank(code, at, position_after(text, "*/", at + 2));
+      at = blank_out(code, at, position_after(text, "*/", at + 2));
     } else if (rest.starts_with("R\"") && (at == 0 || !is_word_char(text[at - 1]))) {
       const std::size_t open = std::min(text.find('(', at), text.size());
       const std::string end = ")" + std::string{text.substr(at + 2, open - at - 2)} + "\"";
-      at = blank(code, at, position_after(text, end, open));
+      at = blank_out(code, at, position_after(text, end, open));
     } else if (rest.front() == '"' && !on_include_line(text, at)) {
       const std::size_t end = literal_end(text, at);
-      blank(code, at + 1, end - 1);
+      blank_out(code, at + 1, end - 1);
       at = end;
     } else if (rest.front() == '\'' && (at == 0 || !is_word_char(text[at - 1]))) {
       // A character literal, not a digit separator.
       const std::size_t end = literal_end(text, at);
-      blank(code, at + 1, end - 1);
+      blank_out(code, at + 1, end - 1);
       at = end;
     } else {
       ++at;

@@ -37,7 +37,7 @@ bool is_word_char(char c);
 
 /// Returns C++ source with comments and the contents of literals blanked. Line numbers are
 /// preserved.
-std::string code_of(std::string_view text);
+std::string blank_comments_and_literals(std::string_view text);
 
 /// Checks includes against the layering: base <- trace <- {raft, bitcask, wire} <- machine <- {kv,
 /// node} <- {sim, real} <- {tests, tools}. Core may otherwise include only the standard library.

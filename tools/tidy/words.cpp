@@ -108,15 +108,15 @@ bool contains_word(std::string_view line, const BannedWord& word) {
   return false;
 }
 
-void search(const Source& source, std::string_view text, std::span<const BannedWord> words,
-            std::vector<Finding>& findings) {
-  int number = 0;
+void find_banned_words(const Source& source, std::string_view text,
+                       std::span<const BannedWord> words, std::vector<Finding>& findings) {
+  int line_number = 0;
   for (const std::string_view line : lines_of(text)) {
-    ++number;
+    ++line_number;
     for (const BannedWord& word : words) {
       if (!contains_word(line, word)) continue;
-      findings.push_back(
-          {source.path, number, "\"" + std::string{word.text} + "\": " + std::string{word.advice}});
+      findings.push_back({source.path, line_number,
+                          "\"" + std::string{word.text} + "\": " + std::string{word.advice}});
     }
   }
 }
@@ -124,12 +124,12 @@ void search(const Source& source, std::string_view text, std::span<const BannedW
 /// Code in the first column is at file scope, because namespaces are not indented.
 void check_file_scope_code(const Source& source, std::string_view code,
                            std::vector<Finding>& findings) {
-  int number = 0;
+  int line_number = 0;
   for (const std::string_view line : lines_of(code)) {
-    ++number;
+    ++line_number;
     if (!line.starts_with("using namespace")) continue;
     findings.push_back(
-        {source.path, number, "\"using namespace\" at file scope: use using-declarations"});
+        {source.path, line_number, "\"using namespace\" at file scope: use using-declarations"});
   }
 }
 
@@ -137,20 +137,20 @@ void check_file_scope_code(const Source& source, std::string_view code,
 
 std::vector<Finding> check_banned_words(const Source& source) {
   std::vector<Finding> findings;
-  search(source, source.text, kBannedEverywhere, findings);
+  find_banned_words(source, source.text, kBannedEverywhere, findings);
   if (!source.path.ends_with(".cpp") && !source.path.ends_with(".hpp")) return findings;
-  const std::string code = code_of(source.text);
+  const std::string code = blank_comments_and_literals(source.text);
   // Public headers are compiled into user programs, so the core's bans do not apply.
-  const bool core = source.path.starts_with("core/") && !source.path.starts_with("core/public/");
+  const bool is_core = source.path.starts_with("core/") && !source.path.starts_with("core/public/");
   const auto is_in_folder = [&](std::string_view folder) {
     return source.path.starts_with(folder);
   };
   check_file_scope_code(source, code, findings);
-  const bool simulator = is_in_folder("sim/") && !is_in_folder("sim/host/");
-  if (core || simulator) search(source, code, kBannedInCoreAndSim, findings);
-  if (core) search(source, code, kBannedInCore, findings);
-  if (core && std::ranges::none_of(kStateMachineFolders, is_in_folder)) {
-    search(source, code, kBannedOutsideStateMachines, findings);
+  const bool is_simulator = is_in_folder("sim/") && !is_in_folder("sim/host/");
+  if (is_core || is_simulator) find_banned_words(source, code, kBannedInCoreAndSim, findings);
+  if (is_core) find_banned_words(source, code, kBannedInCore, findings);
+  if (is_core && std::ranges::none_of(kStateMachineFolders, is_in_folder)) {
+    find_banned_words(source, code, kBannedOutsideStateMachines, findings);
   }
   return findings;
 }

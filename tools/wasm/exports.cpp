@@ -18,16 +18,16 @@ namespace {
 
 struct Instance {
   sim::play::Playground playground;
-  std::array<std::string, 2> texts;  // the scenario, and the steps of an action
+  std::array<std::string, 2> input_strings;  // the scenario, and the steps of an action
   std::string answer;
 };
 
 Instance& instance() {
-  static Instance one;
-  return one;
+  static Instance singleton;
+  return singleton;
 }
 
-bool answer_with(sim::play::Playground::ReportOrError answer) {
+bool store_result(sim::play::Playground::ReportOrError answer) {
   instance().answer = answer ? std::move(*answer) : answer.error();
   return answer.has_value();
 }
@@ -47,30 +47,30 @@ extern "C" {
     std::fprintf(stderr, "%s:%d: the assertion `%s` fails", info.file, info.line, info.expression);
   });
   if (!is_example) return;
-  ::setenv("MISTAKE", instance().texts[0].c_str(), 1);
+  ::setenv("MISTAKE", instance().input_strings[0].c_str(), 1);
   main_of_example(0, nullptr);
 }
 
 [[clang::export_name("inputBuffer")]] char* snowflk_input_buffer(u32 text, u32 size) {
-  instance().texts[text].resize(size);
-  return instance().texts[text].data();
+  instance().input_strings[text].resize(size);
+  return instance().input_strings[text].data();
 }
 [[clang::export_name("answer")]] const char* snowflk_answer() { return instance().answer.data(); }
 [[clang::export_name("answerSize")]] u32 snowflk_answer_size() { return instance().answer.size(); }
 
 [[clang::export_name("open")]] bool snowflk_open() {
-  return answer_with(instance().playground.open(instance().texts[0]));
+  return store_result(instance().playground.open(instance().input_strings[0]));
 }
 [[clang::export_name("extend")]] bool snowflk_extend() {
-  return answer_with(instance().playground.extend(instance().texts[0]));
+  return store_result(instance().playground.extend(instance().input_strings[0]));
 }
 [[clang::export_name("act")]] bool snowflk_act(u32 event, u32 notes, u64 microseconds) {
-  const auto& [text, steps] = instance().texts;
-  return answer_with(
+  const auto& [text, steps] = instance().input_strings;
+  return store_result(
       instance().playground.apply_steps_at(text, {event, notes, microseconds}, steps));
 }
 [[clang::export_name("runSeed")]] bool snowflk_run_seed(u32 seed) {
-  return answer_with(instance().playground.run_for_verdict(instance().texts[0], seed));
+  return store_result(instance().playground.run_for_verdict(instance().input_strings[0], seed));
 }
 
 // WASI's C++ library has no exceptions. A throw aborts the instance, and the UI reports it.

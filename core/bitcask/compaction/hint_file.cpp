@@ -41,7 +41,7 @@ void HintFileWriter::create(const Content& content, Store& store, Output out) {
   const u64 number = store.allocate_file_number();
   encoder_ = HintEncoder{number};
   next_keydir_table_ = next_expiry_table_ = 0;
-  rows_ = 0;
+  written_row_count_ = 0;
   all_content_encoded_ = false;
   retry_at_ = kNever;
   u64 bytes = max_file_size(content);
@@ -64,7 +64,7 @@ void HintFileWriter::encode_next_table(const Content& content, u16 format) {
     next_expiry_table_ =
         content.expiries->for_each_in(next_expiry_table_, [&](Bytes key, u64 deadline) {
           encoder_.row(key, deadline, unwritten_output_, ChunkKind::expiries);
-          rows_ += 1;
+          written_row_count_ += 1;
         });
     return;
   }
@@ -75,7 +75,7 @@ void HintFileWriter::encode_next_table(const Content& content, u16 format) {
             format >= kSmallLengthsFormat || !Records::is_on_disk(packed_location);
         encoder_.row(key, keep_exact_length ? packed_location : to_legacy_location(packed_location),
                      unwritten_output_);
-        rows_ += 1;
+        written_row_count_ += 1;
       });
 }
 

@@ -40,7 +40,7 @@ class HintFileWriter {
   [[nodiscard]] ManifestFile manifest_entry() const {
     return {.number = file_.file().number, .bytes = file_.size()};
   }
-  [[nodiscard]] u64 rows() const { return rows_; }
+  [[nodiscard]] u64 rows() const { return written_row_count_; }
 
   /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return retry_at_; }
@@ -56,11 +56,11 @@ class HintFileWriter {
   HintEncoder encoder_{0};
   std::size_t next_keydir_table_ = 0;
   std::size_t next_expiry_table_ = 0;
-  u64 rows_ = 0;
+  u64 written_row_count_ = 0;
   bool all_content_encoded_ = false;
   std::vector<std::byte> unwritten_output_;  // encoded bytes not yet written
   Instant retry_at_ = kNever;
-  SNOWFLK_STATE(file_, encoder_, next_keydir_table_, next_expiry_table_, rows_,
+  SNOWFLK_STATE(file_, encoder_, next_keydir_table_, next_expiry_table_, written_row_count_,
                 all_content_encoded_, unwritten_output_, retry_at_);
 };
 

@@ -67,7 +67,7 @@ std::vector<FileUsage*> merge_candidates(std::span<FileUsage> files, const Merge
 
 u64 merged_file_size(u64 records) { return align_up(kMergedHeaderBytes + records, kBlockBytes); }
 
-bool is_bloated(std::span<const FileUsage> files) {
+bool exceeds_twice_live_data(std::span<const FileUsage> files) {
   u64 bytes = 0;
   u64 live = 0;
   for (const FileUsage& file : files) {
@@ -83,7 +83,7 @@ u64 choose_files(std::span<FileUsage> files, const MergePolicy& policy, const No
   };
   const bool merge_small_files =
       std::cmp_greater_equal(std::ranges::count_if(files, is_small), bounds.small_files_max);
-  for (FileUsage& file : files) file.chosen = file.live == 0;
+  for (FileUsage& file : files) file.is_merge_input = file.live == 0;
   FileUsage selected_usage;
   std::vector<FileUsage*> selected;
   for (FileUsage* file : merge_candidates(files, policy, merge_small_files)) {
@@ -107,7 +107,7 @@ u64 choose_files(std::span<FileUsage> files, const MergePolicy& policy, const No
     selected.push_back(file);
   }
   if (!reclaims_enough(selected_usage) && (!merge_small_files || selected.size() < 2)) return 0;
-  for (FileUsage* file : selected) file->chosen = true;
+  for (FileUsage* file : selected) file->is_merge_input = true;
   return selected_usage.records;
 }
 
@@ -118,15 +118,15 @@ bool postpone_copies(std::span<FileUsage> files, const MergePolicy& policy) {
   u64 bytes_to_copy = 0;
   for (const FileUsage& file : files) {
     if (file.live == 0) continue;
-    if (file.chosen && file.bytes < policy.small_file_threshold_bytes) return false;
+    if (file.is_merge_input && file.bytes < policy.small_file_threshold_bytes) return false;
     bytes += file.bytes;
     live += file.live;
-    bytes_to_copy += file.chosen ? file.live : 0;
+    bytes_to_copy += file.is_merge_input ? file.live : 0;
   }
   if (bytes_to_copy < kPostponedBytesMin || bytes > 2 * live + policy.tolerated_excess_bytes) {
     return false;
   }
-  for (FileUsage& file : files) file.chosen = file.live == 0;
+  for (FileUsage& file : files) file.is_merge_input = file.live == 0;
   return true;
 }
 

@@ -24,8 +24,8 @@ struct FileUsage {
   u64 records = 0;
   u64 hint_row_bytes = 0;            // bytes that the live records take in a hint and its copy
   bool has_unsized_records = false;  // the exact size of some records is unknown (RecordLocation)
-  bool chosen = false;
-  SNOWFLK_STATE(number, bytes, live, records, hint_row_bytes, has_unsized_records, chosen);
+  bool is_merge_input = false;
+  SNOWFLK_STATE(number, bytes, live, records, hint_row_bytes, has_unsized_records, is_merge_input);
 };
 
 struct MergePolicy {
@@ -43,13 +43,13 @@ struct MergePolicy {
 u64 merged_file_size(u64 records);
 
 /// Whether the files and their hints take more than twice the live data.
-bool is_bloated(std::span<const FileUsage> files);
+bool exceeds_twice_live_data(std::span<const FileUsage> files);
 
-/// Sets `chosen` on the input files of the next merge.
+/// Sets `is_merge_input` on the input files of the next merge.
 /// Every merge reduces the number of bytes or of files, so merging terminates. Returns the number
 /// of records to copy.
 u64 choose_files(std::span<FileUsage> files, const MergePolicy& policy,
-                 const NodeBounds& bounds = kShippedBounds);
+                 const NodeBounds& bounds = kProductionBounds);
 
 /// Deselects files with live records if there is a lot to copy and `policy.tolerated_excess_bytes`
 /// permits waiting: under write load, many of those records will be overwritten anyway. Returns

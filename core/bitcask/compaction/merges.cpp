@@ -42,17 +42,19 @@ void Merger::begin(const Records& records, const Store& store, bool merge_aggres
       std::min(merge_policy_.small_file_threshold_bytes, store.sizes().max_segment_bytes / 4);
   file_usages_.clear();
   const Manifest& manifest = store.manifest();
-  const auto is_merged = [&](u64 number) {
+  const auto is_already_merged = [&](u64 number) {
     return std::ranges::find(merge_results_.obsolete_inputs, number) !=
            merge_results_.obsolete_inputs.end();
   };
-  for (const ManifestSegment& row : manifest.segments) {
-    if (!row.compacted || row.is_obsolete_segment || is_merged(row.segment)) continue;
-    file_usages_.push_back({.number = row.segment, .bytes = row.bytes});
+  for (const ManifestSegment& segment_entry : manifest.segments) {
+    if (!segment_entry.compacted || segment_entry.is_obsolete_segment ||
+        is_already_merged(segment_entry.segment))
+      continue;
+    file_usages_.push_back({.number = segment_entry.segment, .bytes = segment_entry.bytes});
   }
   for (const ManifestFile& file : manifest.merged) {
     const u64 number = file.number | kMergedBit;
-    if (!is_merged(number)) file_usages_.push_back({.number = number, .bytes = file.bytes});
+    if (!is_already_merged(number)) file_usages_.push_back({.number = number, .bytes = file.bytes});
   }
   std::ranges::sort(file_usages_, {}, &FileUsage::number);
   // Disk usage grows from two to three times the live data once another sixth of the bytes on disk
@@ -90,10 +92,11 @@ void Merger::restart_measuring() {
 void Merger::choose_inputs(const NodeBounds& bounds) {
   relocations_.reserve(
       std::min(choose_files(file_usages_, merge_policy_, bounds), bounds.merge_records_max));
-  copying_postponed_ = postpone_copies(file_usages_, merge_policy_) ||
-                       (merge_policy_.tolerated_excess_bytes != 0 && is_bloated(file_usages_));
+  copying_postponed_ =
+      postpone_copies(file_usages_, merge_policy_) ||
+      (merge_policy_.tolerated_excess_bytes != 0 && exceeds_twice_live_data(file_usages_));
   is_sizing_pass_ = std::ranges::any_of(file_usages_, [](const FileUsage& usage) {
-    return usage.chosen && usage.has_unsized_records;
+    return usage.is_merge_input && usage.has_unsized_records;
   });
   next_keydir_table_ = 0;
   relocations_.clear();
@@ -106,7 +109,8 @@ void Merger::collect_live_records(const Keydir& keys, u64 records_max) {
     if (!Records::is_on_disk(packed_location) || relocations_.size() >= records_max) return;
     const auto location = RecordLocation::unpack(packed_location);
     const FileUsage* const usage = usage_of(location.segment);
-    if (usage == nullptr || !usage->chosen || (is_sizing_pass_ && location.is_sized())) return;
+    if (usage == nullptr || !usage->is_merge_input || (is_sizing_pass_ && location.is_sized()))
+      return;
     relocations_.push_back({.from = packed_location});
     std::ranges::push_heap(relocations_, {}, &Relocation::from);
   });
@@ -186,9 +190,10 @@ void Merger::start_copying(Store& store, Output out) {
   if (relocations_.empty()) return finish(false, store.bounds());
 
   u64 bytes = 0;
-  for (const Relocation& move : relocations_) bytes += RecordLocation::unpack(move.from).length;
+  for (const Relocation& relocation : relocations_)
+    bytes += RecordLocation::unpack(relocation.from).length;
   next_relocation_ = 0;
-  window_end_ = 0;
+  read_relocations_end_ = 0;
   const u64 number = store.allocate_file_number();
   file_.create({FileKind::merged, number}, merged_file_size(bytes), out, store.sizes().headroom);
   unwritten_output_.clear();
@@ -201,8 +206,9 @@ void Merger::advance_copy(Instant now, const Store& store, Output out) {
   if (reading_ || file_.step() == FileWriterState::busy) return;
   if (file_.step() == FileWriterState::full) {
     // The disk is full. Still remove fully dead files, which may free space for the next merge.
-    for (FileUsage& usage : file_usages_) usage.chosen = usage.live == 0;
-    if (std::ranges::any_of(file_usages_, &FileUsage::chosen)) return finish(false, store.bounds());
+    for (FileUsage& usage : file_usages_) usage.is_merge_input = usage.live == 0;
+    if (std::ranges::any_of(file_usages_, &FileUsage::is_merge_input))
+      return finish(false, store.bounds());
     // A smaller merge may fit.
     merge_policy_.copy_bytes_max = std::min(merge_policy_.copy_bytes_max, file_.size()) * 2 / 3;
     file_.close();
@@ -229,9 +235,9 @@ void Merger::advance_copy(Instant now, const Store& store, Output out) {
 void Merger::issue_read(const Store& store, Output out) {
   const auto first = RecordLocation::unpack(relocations_[next_relocation_].from);
   u64 end = first.offset + first.length;
-  window_end_ = next_relocation_ + 1;
-  for (; window_end_ < relocations_.size(); ++window_end_) {
-    const auto location = RecordLocation::unpack(relocations_[window_end_].from);
+  read_relocations_end_ = next_relocation_ + 1;
+  for (; read_relocations_end_ < relocations_.size(); ++read_relocations_end_) {
+    const auto location = RecordLocation::unpack(relocations_[read_relocations_end_].from);
     const bool within_chunk =
         location.segment == first.segment &&
         location.offset + location.length <= first.offset + store.io_chunk_bytes();
@@ -266,30 +272,30 @@ ReadStatus Merger::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
 ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store& store,
                                      Output out) {
   const u64 number = file_.file().number | kMergedBit;
-  const auto record_bytes_of = [&](const Relocation& move) {
-    const auto location = RecordLocation::unpack(move.from);
+  const auto record_bytes_of = [&](const Relocation& relocation) {
+    const auto location = RecordLocation::unpack(relocation.from);
     const u64 at = location.offset - read_.offset;
     const Bytes read = at < bytes.size() ? bytes.subspan(at) : Bytes{};
     return read.first(std::min<std::size_t>(read.size(), location.length));
   };
   const Keydir& keys = records.keydir();
-  for (; next_relocation_ < window_end_; ++next_relocation_) {
-    prefetch_group(records, next_relocation_, window_end_, [&](std::size_t at) {
+  for (; next_relocation_ < read_relocations_end_; ++next_relocation_) {
+    prefetch_group(records, next_relocation_, read_relocations_end_, [&](std::size_t at) {
       return peek_record(record_bytes_of(relocations_[at])).value_or(RecordView{}).key;
     });
-    Relocation& move = relocations_[next_relocation_];
-    const auto location = RecordLocation::unpack(move.from);
-    const auto record = store.check_record(location, record_bytes_of(move));
+    Relocation& relocation = relocations_[next_relocation_];
+    const auto location = RecordLocation::unpack(relocation.from);
+    const auto record = store.check_record(location, record_bytes_of(relocation));
     if (!record) return on_failed_read(location, record.error(), store, out);
     read_retry_state_ = {};
-    if (keys.find(record->key) != move.from) continue;  // The key was overwritten or deleted.
-    save_key(move, record->key);
+    if (keys.find(record->key) != relocation.from) continue;  // The key was overwritten or deleted.
+    save_key(relocation, record->key);
     if (is_sizing_pass_) {
-      move.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();
+      relocation.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();
       continue;
     }
     const u64 offset = file_.position() + unwritten_output_.size();
-    move.to = RecordLocation::of(number, offset, record->bytes).pack();
+    relocation.to = RecordLocation::of(number, offset, record->bytes).pack();
     const std::size_t from = unwritten_output_.size();
     encode_record(record->key, record->value, unwritten_output_);
     mask_records(MutableBytes{unwritten_output_}.subspan(from), number, offset);
@@ -297,9 +303,9 @@ ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store&
   return ReadStatus::handled;
 }
 
-void Merger::save_key(Relocation& move, Bytes key) {
-  move.key_at = keys_.size();
-  move.key_bytes = key.size();
+void Merger::save_key(Relocation& relocation, Bytes key) {
+  relocation.key_at = keys_.size();
+  relocation.key_bytes = key.size();
   keys_.insert(keys_.end(), key.begin(), key.end());
 }
 
@@ -360,10 +366,10 @@ void Merger::start_relocating() {
 /// Finds the keys of corrupt records by scanning the keydir; the key on disk cannot be trusted.
 void Merger::find_corrupt_keys(const Keydir& keys) {
   next_keydir_table_ = keys.for_each_in(next_keydir_table_, [&](Bytes key, u64 packed_location) {
-    const auto move =
+    const auto relocation =
         std::ranges::lower_bound(relocations_, packed_location, {}, &Relocation::from);
-    if (move == relocations_.end() || move->from != packed_location) return;
-    if (move->to == kCorruptValueLocation.pack()) save_key(*move, key);
+    if (relocation == relocations_.end() || relocation->from != packed_location) return;
+    if (relocation->to == kCorruptValueLocation.pack()) save_key(*relocation, key);
   });
 }
 
@@ -375,10 +381,10 @@ bool Merger::relocate_keys(Records& records, const NodeBounds& bounds) {
   };
   for (; next_relocation_ < end; ++next_relocation_) {
     prefetch_group(records, next_relocation_, end, key_at);
-    const Relocation& move = relocations_[next_relocation_];
-    if (move.to == 0) continue;
-    records.relocate(key_at(next_relocation_), RecordLocation::unpack(move.from),
-                     RecordLocation::unpack(move.to));
+    const Relocation& relocation = relocations_[next_relocation_];
+    if (relocation.to == 0) continue;
+    records.relocate(key_at(next_relocation_), RecordLocation::unpack(relocation.from),
+                     RecordLocation::unpack(relocation.to));
   }
   if (next_relocation_ < relocations_.size()) return true;
   if (is_sizing_pass_) {
@@ -397,7 +403,7 @@ void Merger::finish(bool merge_output, const NodeBounds& bounds) {
   }
   const bool collected_all = relocations_.size() < bounds.merge_records_max;
   for (const FileUsage& usage : file_usages_) {
-    if (usage.chosen && (collected_all || usage.live == 0)) {
+    if (usage.is_merge_input && (collected_all || usage.live == 0)) {
       merge_results_.obsolete_inputs.push_back(usage.number);
     }
   }

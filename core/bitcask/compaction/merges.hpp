@@ -95,7 +95,7 @@ class Merger {
   void advance_copy(Instant now, const Store& store, Output out);
   void issue_read(const Store& store, Output out);
   ReadStatus copy_live_records(Bytes bytes, const Records& records, Store& store, Output out);
-  void save_key(Relocation& move, Bytes key);
+  void save_key(Relocation& relocation, Bytes key);
   ReadStatus on_failed_read(const RecordLocation& location, ReadFault fault, Store& store,
                             Output out);
   ReadStatus verify_read_back(Bytes bytes, Store& store, Output out);
@@ -117,9 +117,9 @@ class Merger {
   std::vector<FileUsage> file_usages_;  // space usage per data file, ascending by file number
   std::size_t next_keydir_table_ = 0;
   std::vector<Relocation> relocations_;
-  std::vector<std::byte> keys_;      // concatenated keys of `relocations_`
-  std::size_t next_relocation_ = 0;  // next index into `relocations_`
-  std::size_t window_end_ = 0;       // end of the `relocations_` covered by the current read
+  std::vector<std::byte> keys_;           // concatenated keys of `relocations_`
+  std::size_t next_relocation_ = 0;       // next index into `relocations_`
+  std::size_t read_relocations_end_ = 0;  // end of the `relocations_` covered by the current read
   DiskRead read_;
   bool reading_ = false;
   ReadRetries read_retry_state_;
@@ -131,7 +131,7 @@ class Merger {
   MergedFiles merge_results_;
   SNOWFLK_STATE(step_, merge_policy_, remeasure_at_dead_bytes_, throttled_until_, is_throttled_,
                 copying_postponed_, is_sizing_pass_, file_usages_, next_keydir_table_, relocations_,
-                keys_, next_relocation_, window_end_, read_, reading_, read_retry_state_,
+                keys_, next_relocation_, read_relocations_end_, read_, reading_, read_retry_state_,
                 corrupt_record_location_, file_, unwritten_output_, written_crc_, read_crc_,
                 merge_results_);
 };

@@ -52,15 +52,15 @@ Scrubber::ScrubResult Scrubber::on_read(DiskReadId id, std::expected<Bytes, Disk
   if (reader_.busy()) return ScrubResult::none;
   if (hints_.empty()) return check_record(keys, store);
   const bool in_manifest = store.manifest().contains_hint(hints_.back());
-  const ScrubResult finding = check_hint();
-  return in_manifest ? finding : ScrubResult::none;
+  const ScrubResult hint_result = check_hint();
+  return in_manifest ? hint_result : ScrubResult::none;
 }
 
 Scrubber::ScrubResult Scrubber::check_hint() {
-  const Bytes read = reader_.bytes();
-  hint_read_offset_ += read.size();
+  const Bytes chunk = reader_.bytes();
+  hint_read_offset_ += chunk.size();
   const bool is_last_chunk = hint_read_offset_ == hints_.back().bytes;
-  const bool is_valid = decoder_.check(read, is_last_chunk);
+  const bool is_valid = decoder_.check(chunk, is_last_chunk);
   if (is_valid && !is_last_chunk) return ScrubResult::none;
   hints_.pop_back();
   hint_read_offset_ = 0;

@@ -9,7 +9,7 @@ namespace snowflk::bitcask {
 namespace {
 
 /// Wasted space in hint files that is always tolerated.
-constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
+constexpr u64 kHintSlackBytes = kProductionBounds.hints_max * kBlockBytes;
 
 bool uses_state_hints(const Store& store) { return store.newest_format() > kSmallLengthsFormat; }
 
@@ -46,8 +46,8 @@ void Snapshotter::begin(const Records& records, const Store& store, u64 free_byt
       state_.size() > std::max(bytes, std::min(kChunkBytes, free_bytes / 4));
   const NodeBounds& bounds = store.bounds();
   const bool full_snapshot_due =
-      rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max || state_is_large ||
-      store.manifest().hints.size() >= bounds.hints_max ||
+      hint_row_count_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max ||
+      state_is_large || store.manifest().hints.size() >= bounds.hints_max ||
       has_oversized_hints(records, store, state_.size());
   is_full_snapshot_ = has_corrupt_hints_ || (full_snapshot_due && bytes < free_bytes);
   step_ = is_full_snapshot_ ? SnapshotStep::writing_all : SnapshotStep::placing;
@@ -67,7 +67,7 @@ void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedF
       store.discard({FileKind::hint, hint.number});
     }
     is_full_snapshot_ = true;
-    rows_ = 0;
+    hint_row_count_ = 0;
   }
   records.freeze();
 }
@@ -86,7 +86,7 @@ bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& 
                                store, out);
   }
   hints_.push_back(file_.manifest_entry());
-  rows_ += file_.rows();
+  hint_row_count_ += file_.rows();
   if (separate_state_hint && !std::exchange(is_writing_state_hint_, true)) {
     file_.begin();
   } else {
@@ -102,7 +102,7 @@ bool Snapshotter::make_progress(Instant now, const LogRetention& retention, Reco
     case SnapshotStep::writing_all:
       if (file_.done()) {
         hints_.push_back(file_.manifest_entry());
-        rows_ = file_.rows();
+        hint_row_count_ = file_.rows();
       } else if (file_.lacks_space() && !has_corrupt_hints_) {
         is_full_snapshot_ = false;  // Fall back to an incremental snapshot, which is smaller.
         full_snapshot_lacked_space_ = true;
@@ -134,7 +134,7 @@ bool Snapshotter::make_progress(Instant now, const LogRetention& retention, Reco
                   .replaces_hints = is_full_snapshot_,
                   .merged = merged_.merge_output,
                   .obsolete_inputs = merged_.obsolete_inputs,
-                  .needed = retention.after,
+                  .retain_entries_after = retention.after,
                   .sealed_segments_to_keep = retention.segments,
                   .key_count = key_count_,
                   .drops_last_hint = has_state_hint_ && uses_state_hints(store)},

@@ -96,10 +96,10 @@ class Snapshotter {
   bool full_snapshot_lacked_space_ = false;  // The last full snapshot ran out of disk space.
   bool is_writing_state_hint_ = false;       // The keys are done; now writing a state-only hint.
   bool has_state_hint_ = false;              // The last hint in the manifest is state-only.
-  u64 rows_ = 0;                             // rows in the live hints written since startup
+  u64 hint_row_count_ = 0;                   // rows in the live hints written since startup
   SNOWFLK_STATE(step_, needs_freeze_, index_, key_count_, state_, merged_, file_, hints_,
                 is_full_snapshot_, has_corrupt_hints_, full_snapshot_lacked_space_,
-                is_writing_state_hint_, has_state_hint_, rows_);
+                is_writing_state_hint_, has_state_hint_, hint_row_count_);
 };
 
 }  // namespace snowflk::bitcask

@@ -97,8 +97,9 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
   for (u64 i = 0; i < count; ++i) {
     decoded.ids.push_back(load_le<u64>(cursor + kHeaderBytes + i * 8));
   }
-  const Bytes rest = envelope->subspan(kHeaderBytes + count * 8);
-  if ((flags & kHasExtensionFlag) != 0 ? !decode_extension(rest, decoded) : !rest.empty()) {
+  const Bytes remaining_bytes = envelope->subspan(kHeaderBytes + count * 8);
+  if ((flags & kHasExtensionFlag) != 0 ? !decode_extension(remaining_bytes, decoded)
+                                       : !remaining_bytes.empty()) {
     return std::nullopt;
   }
   const bool counters_valid = counters_in_range(
@@ -108,26 +109,27 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
 }
 
 Bytes ids_file_contents(Bytes files, u64 number) {
-  const Bytes rest = files.subspan(std::min<u64>(number * kIdsFileBytes, files.size()));
-  return rest.first(std::min<u64>(kIdsFileBytes, rest.size()));
+  const Bytes remaining_bytes = files.subspan(std::min<u64>(number * kIdsFileBytes, files.size()));
+  return remaining_bytes.first(std::min<u64>(kIdsFileBytes, remaining_bytes.size()));
 }
 
 }  // namespace
 
 void encode_known_directories(const std::vector<KnownDirectory>& directories,
                               std::vector<std::byte>& out) {
-  for (const KnownDirectory& row : directories) trace::encode(row, out);
+  for (const KnownDirectory& directory : directories) trace::encode(directory, out);
 }
 
 std::optional<std::vector<KnownDirectory>> decode_known_directories(Bytes bytes) {
   if (bytes.size() > kKnownDirectoriesMax * kKnownDirectoryBytes) return std::nullopt;
   std::vector<KnownDirectory> directories;
   while (!bytes.empty()) {
-    const auto row = trace::decode<KnownDirectory>(bytes);
-    if (!row || row->member <= (directories.empty() ? NodeId{} : directories.back().member)) {
+    const auto directory = trace::decode<KnownDirectory>(bytes);
+    if (!directory ||
+        directory->member <= (directories.empty() ? NodeId{} : directories.back().member)) {
       return std::nullopt;
     }
-    directories.push_back(*row);
+    directories.push_back(*directory);
   }
   return directories;
 }

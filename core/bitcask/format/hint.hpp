@@ -81,12 +81,15 @@ class HintDecoder {
     std::size_t offset = 0;
     while (const auto chunk = next_chunk(Bytes{partial_chunk_}.subspan(offset))) {
       if (!*chunk) return false;
-      const Chunk& read = **chunk;
-      if (read.kind == ChunkKind::state) state(read.content);
-      if (read.kind == ChunkKind::rows && !for_each_row(read.content, row)) return false;
-      if (read.kind == ChunkKind::expiries && !for_each_row(read.content, deadline)) return false;
-      last_chunk_seen_ = !read.has_next_chunk;
-      offset += kChunkHeaderBytes + read.content.size();
+      const Chunk& decoded_chunk = **chunk;
+      if (decoded_chunk.kind == ChunkKind::state) state(decoded_chunk.content);
+      if (decoded_chunk.kind == ChunkKind::rows && !for_each_row(decoded_chunk.content, row))
+        return false;
+      if (decoded_chunk.kind == ChunkKind::expiries &&
+          !for_each_row(decoded_chunk.content, deadline))
+        return false;
+      last_chunk_seen_ = !decoded_chunk.has_next_chunk;
+      offset += kChunkHeaderBytes + decoded_chunk.content.size();
     }
     partial_chunk_.erase(partial_chunk_.begin(),
                          partial_chunk_.begin() + static_cast<std::ptrdiff_t>(offset));

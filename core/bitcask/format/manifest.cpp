@@ -37,7 +37,7 @@ bool is_valid_member_list(const std::vector<NodeId>& members) {
 }
 
 // Segment numbers start at 1, and must fit in a `RecordLocation`.
-bool is_valid_segment_row(const ManifestSegment& row) {
+bool is_valid_manifest_segment(const ManifestSegment& row) {
   return row.segment > 0 && row.segment < kMergedBit && row.incarnation.value > 0 &&
          counters_in_range({row.incarnation.value, row.base_index});
 }
@@ -180,7 +180,7 @@ std::expected<Manifest, HeaderError> decode_manifest(Bytes bytes) {
     return std::unexpected(HeaderError::damaged);
   }
   if (!counters_in_range({manifest.generation}) ||
-      !std::ranges::all_of(manifest.segments, is_valid_segment_row) ||
+      !std::ranges::all_of(manifest.segments, is_valid_manifest_segment) ||
       !segments_are_sorted(manifest.segments) || !is_valid_member_list(manifest.members)) {
     return std::unexpected(HeaderError::damaged);
   }

@@ -17,7 +17,7 @@ bool DataDiscarder::make_progress(std::span<const FoundFile> files, DiskRequests
         file != kDroppedManifest) {
       disk.issue(Lane::background, Rename{.from = file, .to = kDroppedManifest});
     }
-    if (step_ == DropPhase::removing && is_numbered(file.kind)) {
+    if (step_ == DropPhase::removing && uses_shared_file_numbers(file.kind)) {
       disk.issue(Lane::background, Unlink{.file = file});
     }
   }

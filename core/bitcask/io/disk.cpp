@@ -33,7 +33,7 @@ std::string format_file_number(u64 number) {
   return {text.data(), end};
 }
 
-std::string hex16(u64 number) {
+std::string to_padded_hex(u64 number) {
   std::array<char, kHexDigits> text{};
   const auto end = std::to_chars(text.data(), text.data() + text.size(), number, 16).ptr;
   const std::string digits{text.data(), end};
@@ -101,7 +101,7 @@ std::string file_name(FileId file) {
   }
   for (const FileNamePattern& pattern : kFileNamePatterns) {
     if (pattern.kind != file.kind) continue;
-    return std::string(pattern.prefix) + hex16(file.number) + std::string(pattern.suffix);
+    return std::string(pattern.prefix) + to_padded_hex(file.number) + std::string(pattern.suffix);
   }
   return {};
 }

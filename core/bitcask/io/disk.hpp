@@ -57,7 +57,7 @@ struct FileId {
 };
 
 /// Whether files of this kind take their numbers from the shared, never reused sequence.
-constexpr bool is_numbered(FileKind kind) {
+constexpr bool uses_shared_file_numbers(FileKind kind) {
   return kind == FileKind::segment || kind == FileKind::merged || kind == FileKind::hint ||
          kind == FileKind::hint_copy;
 }
@@ -157,10 +157,10 @@ class DiskRequests {
  public:
   /// Queues `action` and returns its sequence number within `lane`.
   u64 issue(Lane lane, const DiskAction& action) {
-    u64& last = issued_[static_cast<unsigned>(lane)];
-    last += 1;
-    operations_.push_back(DiskOp{.lane = lane, .sequence = last, .action = action});
-    return last;
+    u64& last_sequence = issued_[static_cast<unsigned>(lane)];
+    last_sequence += 1;
+    operations_.push_back(DiskOp{.lane = lane, .sequence = last_sequence, .action = action});
+    return last_sequence;
   }
   DiskReadId read(FileId file, u64 offset, u32 length) {
     last_read_.value += 1;

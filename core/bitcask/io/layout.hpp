@@ -41,15 +41,15 @@ inline constexpr u64 kCountMax = 1ULL << 62;
 }
 
 template <class Number>
-inline void store_le(std::byte* at, Number number) {
+inline void store_le(std::byte* address, Number number) {
   if constexpr (std::endian::native == std::endian::big) number = std::byteswap(number);
-  std::memcpy(at, &number, sizeof number);
+  std::memcpy(address, &number, sizeof number);
 }
 
 template <class Number>
-[[nodiscard]] inline Number load_le(const std::byte* at) {
+[[nodiscard]] inline Number load_le(const std::byte* address) {
   Number number{};
-  std::memcpy(&number, at, sizeof number);
+  std::memcpy(&number, address, sizeof number);
   if constexpr (std::endian::native == std::endian::big) number = std::byteswap(number);
   return number;
 }

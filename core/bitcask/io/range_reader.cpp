@@ -11,7 +11,7 @@ void RangeReader::begin(FileId file, u64 offset, u64 length, Output out) {
   SNOWFLK_ASSERT(length > 0);
   read_ = {.id = {}, .file = file, .offset = offset, .length = 0};
   range_bytes_left_ = length;
-  errors_ = 0;
+  failed_read_count_ = 0;
   bytes_.clear();
   issue_read(out);
 }
@@ -29,7 +29,7 @@ bool RangeReader::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, 
     bytes_.insert(bytes_.end(), bytes_read.begin(), bytes_read.end());
     read_.offset += bytes_read.size();
     range_bytes_left_ = bytes_read.empty() ? 0 : range_bytes_left_ - bytes_read.size();
-  } else if (++errors_ == kRangeReadErrorsMax) {
+  } else if (++failed_read_count_ == kRangeReadErrorsMax) {
     range_bytes_left_ = 0;
   }
   if (busy()) issue_read(out);

@@ -25,9 +25,9 @@ class RangeReader {
 
   DiskRead read_;
   u64 range_bytes_left_ = 0;
-  unsigned errors_ = 0;
+  unsigned failed_read_count_ = 0;
   std::vector<std::byte> bytes_;
-  SNOWFLK_STATE(read_, range_bytes_left_, errors_, bytes_);
+  SNOWFLK_STATE(read_, range_bytes_left_, failed_read_count_, bytes_);
 };
 
 }  // namespace snowflk::bitcask

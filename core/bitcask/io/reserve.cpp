@@ -73,7 +73,8 @@ void Reserve::probe(Output out) {
 }
 
 void Reserve::monitor_free_space(Instant now, bool enabled, u64 directory_bytes_used, Output out) {
-  if (last_space_probe_.found_space_low && now >= last_space_probe_.until) last_space_probe_ = {};
+  if (last_space_probe_.found_space_low && now >= last_space_probe_.expires_at)
+    last_space_probe_ = {};
   if (!enabled || last_space_probe_.found_space_low || released_ || bytes_ == 0 ||
       !operations_.empty()) {
     return;
@@ -86,11 +87,11 @@ void Reserve::monitor_free_space(Instant now, bool enabled, u64 directory_bytes_
   }
   last_space_probe_ = {.operation = probe_free_space(4 * bytes_, out),
                        .directory_bytes_used = directory_bytes_used,
-                       .until = now + kLowSpaceDuration};
+                       .expires_at = now + kLowSpaceDuration};
 }
 
 bool Reserve::make_progress(Instant now, Output out) {
-  if (step_ == ReservePhase::refused) {
+  if (step_ == ReservePhase::no_space) {
     attempted_reserve_bytes_ = align_up(attempted_reserve_bytes_ / 2, kBlockBytes);
     if (released_ || (bytes_ == 0 && attempted_reserve_bytes_ < kReserveBytesMin)) {
       schedule_attempt(now + kSpaceProbeRetryDelay);
@@ -130,8 +131,8 @@ void Reserve::on_done(u64 up_to, Output out) {
 bool Reserve::on_disk_error(u64 sequence) {
   const bool attempt_in_flight =
       step_ == ReservePhase::probing || step_ == ReservePhase::allocating;
-  if (attempt_in_flight && sequence == awaited_disk_operation_) step_ = ReservePhase::refused;
-  if (step_ == ReservePhase::refused) disk_full_unconfirmed_ = false;
+  if (attempt_in_flight && sequence == awaited_disk_operation_) step_ = ReservePhase::no_space;
+  if (step_ == ReservePhase::no_space) disk_full_unconfirmed_ = false;
   if (sequence == last_space_probe_.operation) last_space_probe_.found_space_low = true;
   return std::erase(operations_, sequence) != 0;
 }

@@ -51,13 +51,13 @@ class Reserve {
   bool on_disk_error(u64 sequence);
 
  private:
-  enum class ReservePhase : u8 { idle, waiting, probing, allocating, refused };
+  enum class ReservePhase : u8 { idle, waiting, probing, allocating, no_space };
   struct FreeSpaceProbe {
     u64 operation = 0;
     u64 directory_bytes_used = 0;  // directory size at the last probe; 0 if none
-    Instant until{};
+    Instant expires_at{};
     bool found_space_low = false;  // the probe failed, so free space is low
-    SNOWFLK_STATE(operation, directory_bytes_used, until, found_space_low);
+    SNOWFLK_STATE(operation, directory_bytes_used, expires_at, found_space_low);
   };
   u64 probe_free_space(u64 bytes, Output out);
   u64 issue(const DiskAction& action, Output out);

@@ -34,9 +34,9 @@ u32 Keydir::table_of(u64 hash, Bytes key) const {
 }
 
 [[gnu::noinline]] u32 Keydir::search_table(u64 hash, Bytes key) const {
-  const u64 coarse = coarse_position(hash);
-  const Range& last = ranges_[range_before(coarse + kTieBreakMask + 1)];
-  if (last.begin < coarse) return last.table;
+  const u64 position_prefix = coarse_position(hash);
+  const Range& last = ranges_[range_before(position_prefix + kTieBreakMask + 1)];
+  if (last.begin < position_prefix) return last.table;
   return ranges_[range_at(exact_position(hash, key, salt_), as_text(key))].table;
 }
 
@@ -160,7 +160,7 @@ void Keydir::reserve(u64 keys, u64 key_bytes) {
   // Adversarial keys can fill one range after another and leave the earlier ones empty. Let the
   // table count grow only while tables are a quarter full on average.
   const u64 tables_max = 4 + 4 * size_ / table_keys_max_ +
-                         4 * (size_ * sizeof(u64) + key_bytes_) / KeydirTable::kArenaMax;
+                         4 * (size_ * sizeof(u64) + key_bytes_) / KeydirTable::kArenaBytesMax;
   // A skewed key distribution also leaves the tables preallocated by reserve() unused.
   const bool is_skewed =
       directory_lookup(ranges_[range].begin << (64 - kKeyPositionBits)) == kSpansMultipleTables;
@@ -170,17 +170,17 @@ void Keydir::reserve(u64 keys, u64 key_bytes) {
 }
 
 void Keydir::merge_sparse_tables() {
-  const auto low = std::ranges::adjacent_find(ranges_, [&](const Range& a, const Range& b) {
+  const auto lower_range = std::ranges::adjacent_find(ranges_, [&](const Range& a, const Range& b) {
     return tables_[a.table].keys.can_join(tables_[b.table].keys, table_keys_max_);
   });
-  if (low == ranges_.end()) return;
+  if (lower_range == ranges_.end()) return;
   // Keep the higher-numbered table, so that a traversal in progress misses no key.
-  const u32 surviving_table = std::max(low[0].table, low[1].table);
-  const u32 removed_table = low[0].table + low[1].table - surviving_table;
+  const u32 surviving_table = std::max(lower_range[0].table, lower_range[1].table);
+  const u32 removed_table = lower_range[0].table + lower_range[1].table - surviving_table;
   tables_[surviving_table].keys.join(tables_[removed_table].keys);
-  tables_[surviving_table].from = tables_[low->table].from;
-  low->table = surviving_table;
-  ranges_.erase(low + 1);
+  tables_[surviving_table].from = tables_[lower_range->table].from;
+  lower_range->table = surviving_table;
+  ranges_.erase(lower_range + 1);
   tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(removed_table));
   for (Range& range : ranges_) range.table -= range.table > removed_table ? 1 : 0;
   rebuild_directory();

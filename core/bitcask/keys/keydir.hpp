@@ -23,7 +23,8 @@ namespace snowflk::bitcask {
 class Keydir {
  public:
   /// `salt` determines the positions of keys. `secret` keys the SlotHash, and affects only speed.
-  explicit Keydir(u64 salt = 0, u64 table_keys_max = kShippedBounds.table_keys_max, u64 secret = 0);
+  explicit Keydir(u64 salt = 0, u64 table_keys_max = kProductionBounds.table_keys_max,
+                  u64 secret = 0);
 
   [[nodiscard]] std::optional<u64> find(Bytes key) const { return find(hash_of(key), key); }
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
@@ -63,8 +64,8 @@ class Keydir {
   /// keys.
   template <class Visit>
   void for_each_in_range(KeyRange range, Visit&& visit) const {
-    for (const Range& part : overlapping_ranges(range)) {
-      tables_[part.table].keys.for_each([&](Bytes key, u64) {
+    for (const Range& table_range : overlapping_ranges(range)) {
+      tables_[table_range.table].keys.for_each([&](Bytes key, u64) {
         const u64 hash = hash_of(key);
         const u64 position = range.bits > kPrimaryHashBits ? exact_position(hash, key, salt_)
                                                            : coarse_position(hash);

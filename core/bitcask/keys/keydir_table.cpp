@@ -18,12 +18,12 @@ constexpr u32 kNoEntry = UINT32_MAX;
 constexpr u32 kArenaOffsetMask = (1U << 24) - 1;
 constexpr u64 kEntryHeaderBytesMax = sizeof(u64) + 4;
 
-constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kArenaOffsetMask; }
+constexpr u32 hash_tag_of(u64 hash) { return static_cast<u32>(hash) & ~kArenaOffsetMask; }
 constexpr u64 arena_offset_of(u32 slot) { return slot & kArenaOffsetMask; }
 /// Grows in small steps, because unused capacity adds to the memory per key.
 constexpr u64 grown_capacity(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// Adds a margin, because keys do not hash evenly across tables.
-constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
+constexpr u64 with_uneven_hash_margin(u64 keys) { return keys + keys / 16; }
 /// Returns a slot count that gives a load factor of at most 2/3.
 constexpr u64 slots_for(u64 keys) { return std::bit_ceil(std::max(kSlotsMin, keys + keys / 2)); }
 
@@ -43,7 +43,7 @@ u64 KeydirTable::probe(u64 hash, Bytes key) const {
   const u64 home_hash = slot_hash_.of(hash, key);
   u64 pos = wrap_index(home_hash);
   for (; slots_[pos] != kNoEntry; pos = wrap_index(pos + 1)) {
-    if (tag_of(slots_[pos]) != tag_of(home_hash)) continue;
+    if (hash_tag_of(slots_[pos]) != hash_tag_of(home_hash)) continue;
     if (is_same_key(entry_at(arena_offset_of(slots_[pos])).key, key)) break;
   }
   return pos;
@@ -57,7 +57,7 @@ void KeydirTable::prefetch_entry(u64 hash) const {
   if (slots_.empty() || uses_siphash()) return;
   const u64 home_hash = slot_hash_.of(hash);
   u64 pos = wrap_index(home_hash);
-  while (slots_[pos] != kNoEntry && tag_of(slots_[pos]) != tag_of(home_hash)) {
+  while (slots_[pos] != kNoEntry && hash_tag_of(slots_[pos]) != hash_tag_of(home_hash)) {
     pos = wrap_index(pos + 1);
   }
   const u64 offset = slots_[pos] == kNoEntry ? arena_bytes_used_ : arena_offset_of(slots_[pos]);
@@ -111,11 +111,11 @@ bool KeydirTable::try_insert_slot(u64 hash, Bytes key, u64 offset) {
   const u64 home_hash = slot_hash_.of(hash, key);
   u64 pos = wrap_index(home_hash);
   for (; slots_[pos] != kNoEntry; pos = wrap_index(pos + 1)) {
-    if (tag_of(slots_[pos]) != tag_of(home_hash) || uses_siphash()) continue;
+    if (hash_tag_of(slots_[pos]) != hash_tag_of(home_hash) || uses_siphash()) continue;
     if (hash64(entry_at(arena_offset_of(slots_[pos])).key, salt_) == hash) return false;
   }
-  if (wrap_index(pos - home_hash) > kProbesMax && !uses_siphash()) return false;
-  slots_[pos] = tag_of(home_hash) | static_cast<u32>(offset);
+  if (wrap_index(pos - home_hash) > kProbeLengthMax && !uses_siphash()) return false;
+  slots_[pos] = hash_tag_of(home_hash) | static_cast<u32>(offset);
   return true;
 }
 
@@ -163,12 +163,14 @@ KeydirTable KeydirTable::make_empty_table(u64 slots, u64 arena_bytes) const {
 }
 
 bool KeydirTable::can_hold(u64 keys, u64 key_bytes, u64 keys_max) {
-  return with_margin(keys) < keys_max && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
+  return with_uneven_hash_margin(keys) < keys_max &&
+         with_uneven_hash_margin(keys) * (sizeof(u64) + key_bytes) < kArenaBytesMax;
 }
 
 void KeydirTable::reserve(u64 keys, u64 key_bytes) {
-  *this = make_empty_table(std::bit_ceil(std::max(kSlotsMin, with_margin(keys) * 4 / 3)),
-                           with_margin(keys) * (sizeof(u64) + key_bytes));
+  *this =
+      make_empty_table(std::bit_ceil(std::max(kSlotsMin, with_uneven_hash_margin(keys) * 4 / 3)),
+                       with_uneven_hash_margin(keys) * (sizeof(u64) + key_bytes));
 }
 
 [[gnu::noinline]] void KeydirTable::grow_arena(u64 entry_bytes) {
@@ -201,7 +203,7 @@ void KeydirTable::ensure_capacity(u64 entry_bytes) {
     entries.push_back(
         {.key = key, .value = value, .hash = hash, .position = coarse_position(hash)});
   });
-  KeyBound bound = choose_split(entries, live_bytes() >= kArenaMax, salt_);
+  KeyBound bound = choose_split(entries, live_bytes() >= kArenaBytesMax, salt_);
   const auto side_of = [&](const SplitEntry& entry) { return entry.is_below(bound) ? 0U : 1U; };
   std::array<u64, 2> keys{};
   std::array<u64, 2> bytes{};

@@ -25,7 +25,8 @@ inline constexpr u64 kKeyBytesMax = 1ULL << 20;
 /// In all calls, `hash` is hash64(key, salt).
 class KeydirTable {
  public:
-  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // slot offsets can address four times this
+  static constexpr u64 kArenaBytesMax =
+      4 * kKeyBytesMax;  // slot offsets can address four times this
 
   KeydirTable(u64 salt, u64 secret) : salt_(salt), slot_hash_(secret) {}
 
@@ -39,7 +40,7 @@ class KeydirTable {
   /// Whether both tables together are less than half full.
   [[nodiscard]] bool can_join(const KeydirTable& other, u64 keys_max) const {
     return 2 * (size_ + other.size_) < keys_max &&
-           2 * (live_bytes() + other.live_bytes()) < kArenaMax;
+           2 * (live_bytes() + other.live_bytes()) < kArenaBytesMax;
   }
   /// Adds the keys of `other`.
   void join(const KeydirTable& other);
@@ -54,7 +55,7 @@ class KeydirTable {
   [[nodiscard]] u64 size() const { return size_; }
   [[nodiscard]] u64 live_bytes() const { return arena_bytes_used_ - dead_bytes_; }
   [[nodiscard]] bool is_full(u64 keys_max) const {
-    return size_ >= keys_max || live_bytes() >= kArenaMax;
+    return size_ >= keys_max || live_bytes() >= kArenaBytesMax;
   }
   [[nodiscard]] bool uses_siphash() const { return slot_hash_.uses_siphash(); }
   [[nodiscard]] u64 heap_bytes() const;

@@ -18,11 +18,11 @@ constexpr std::size_t kRetainedSlotCapacityMax = 256;
 
 u64 PendingDerivedRecords::add(LogIndex index, u32 value_number, Bytes key, Bytes value) {
   if (size() > 0) {
-    const Slot& last = slot(next_ - 1);
+    const Slot& last = slot(next_handle_ - 1);
     SNOWFLK_ASSERT(std::tie(last.index, last.value_number) < std::tie(index, value_number));
   }
   if (size() == ring_.size()) grow();
-  Slot& new_slot = slot(next_);
+  Slot& new_slot = slot(next_handle_);
   new_slot.index = index;
   new_slot.value_number = value_number;
   new_slot.done = false;
@@ -30,12 +30,12 @@ u64 PendingDerivedRecords::add(LogIndex index, u32 value_number, Bytes key, Byte
   new_slot.bytes.assign(key.begin(), key.end());
   new_slot.bytes.insert(new_slot.bytes.end(), value.begin(), value.end());
   bytes_ += new_slot.bytes.size();
-  return next_++;
+  return next_handle_++;
 }
 
 std::optional<u64> PendingDerivedRecords::find(LogIndex index, u32 value_number) const {
-  u64 low = first_;
-  u64 high = next_;
+  u64 low = first_handle_;
+  u64 high = next_handle_;
   while (low < high) {
     const u64 middle = low + (high - low) / 2;
     const Slot& entry = slot(middle);
@@ -45,30 +45,30 @@ std::optional<u64> PendingDerivedRecords::find(LogIndex index, u32 value_number)
       high = middle;
     }
   }
-  if (low == next_) return std::nullopt;
+  if (low == next_handle_) return std::nullopt;
   const Slot& found = slot(low);
   if (found.index != index || found.value_number != value_number || found.done) return std::nullopt;
   return low;
 }
 
 Bytes PendingDerivedRecords::key(u64 handle) const {
-  SNOWFLK_ASSERT(handle >= first_);
-  SNOWFLK_ASSERT(handle < next_);
+  SNOWFLK_ASSERT(handle >= first_handle_);
+  SNOWFLK_ASSERT(handle < next_handle_);
   const Slot& entry = slot(handle);
   return Bytes{entry.bytes}.first(entry.key_bytes);
 }
 
 Bytes PendingDerivedRecords::value(u64 handle) const {
-  SNOWFLK_ASSERT(handle >= first_);
-  SNOWFLK_ASSERT(handle < next_);
+  SNOWFLK_ASSERT(handle >= first_handle_);
+  SNOWFLK_ASSERT(handle < next_handle_);
   const Slot& entry = slot(handle);
   SNOWFLK_ASSERT(!entry.done);
   return Bytes{entry.bytes}.subspan(entry.key_bytes);
 }
 
 void PendingDerivedRecords::done(u64 handle) {
-  SNOWFLK_ASSERT(handle >= first_);
-  SNOWFLK_ASSERT(handle < next_);
+  SNOWFLK_ASSERT(handle >= first_handle_);
+  SNOWFLK_ASSERT(handle < next_handle_);
   Slot& entry = slot(handle);
   SNOWFLK_ASSERT(!entry.done);
   bytes_ -= entry.bytes.size();
@@ -76,12 +76,12 @@ void PendingDerivedRecords::done(u64 handle) {
   // Always clear: release_if_large() depends on the capacity, which differs in a copied simulation.
   entry.bytes.clear();
   release_if_large(entry.bytes, kRetainedSlotCapacityMax);
-  while (first_ < next_ && slot(first_).done) ++first_;
+  while (first_handle_ < next_handle_ && slot(first_handle_).done) ++first_handle_;
 }
 
 void PendingDerivedRecords::grow() {
   std::vector<Slot> new_ring(std::max<std::size_t>(8, 2 * ring_.size()));
-  for (u64 handle = first_; handle < next_; ++handle) {
+  for (u64 handle = first_handle_; handle < next_handle_; ++handle) {
     new_ring[handle % new_ring.size()] = std::move(slot(handle));
   }
   ring_ = std::move(new_ring);

@@ -29,7 +29,7 @@ class PendingDerivedRecords {
 
   /// The number of slots in use, and the bytes of all pending keys and values. The caller limits
   /// these bytes.
-  [[nodiscard]] u64 size() const { return next_ - first_; }
+  [[nodiscard]] u64 size() const { return next_handle_ - first_handle_; }
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
  private:
@@ -46,10 +46,10 @@ class PendingDerivedRecords {
   void grow();
 
   std::vector<Slot> ring_;
-  u64 first_ = 0;  // handles [first_, next_) have slots
-  u64 next_ = 0;
+  u64 first_handle_ = 0;  // handles [first_handle_, next_handle_) have slots
+  u64 next_handle_ = 0;
   u64 bytes_ = 0;
-  SNOWFLK_STATE(ring_, first_, next_, bytes_);
+  SNOWFLK_STATE(ring_, first_handle_, next_handle_, bytes_);
 };
 
 }  // namespace snowflk::bitcask

@@ -13,18 +13,20 @@ namespace {
 constexpr u64 kPendingHandleBit = 1ULL << 63;
 constexpr u64 kErased = HintEncoder::kErased;
 
-/// Whether `slot` refers to a derived value that is not on disk yet.
-bool is_pending_derived(u64 slot) { return slot != kErased && (slot & kPendingHandleBit) != 0; }
+/// Whether `keydir_value` refers to a derived value that is not on disk yet.
+bool is_pending_derived(u64 keydir_value) {
+  return keydir_value != kErased && (keydir_value & kPendingHandleBit) != 0;
+}
 
 }  // namespace
 
-KeyLookup Records::resolve(u64 slot) const {
-  if ((slot & kPendingHandleBit) != 0) {
+KeyLookup Records::resolve(u64 keydir_value) const {
+  if ((keydir_value & kPendingHandleBit) != 0) {
     return KeyLookup{.where = KeyLookup::Where::memory,
-                     .value = pending_.value(slot & ~kPendingHandleBit),
+                     .value = pending_.value(keydir_value & ~kPendingHandleBit),
                      .location = {}};
   }
-  const auto location = RecordLocation::unpack(slot);
+  const auto location = RecordLocation::unpack(keydir_value);
   const auto cached = cache_.find(location);
   if (cached) {
     return KeyLookup{.where = KeyLookup::Where::memory, .value = *cached, .location = location};
@@ -33,8 +35,8 @@ KeyLookup Records::resolve(u64 slot) const {
 }
 
 KeyLookup Records::find(Bytes key) const {
-  const auto slot = keydir_.find(key);
-  return slot && !key_expiries_.has_expired(key) ? resolve(*slot) : KeyLookup{};
+  const auto keydir_value = keydir_.find(key);
+  return keydir_value && !key_expiries_.has_expired(key) ? resolve(*keydir_value) : KeyLookup{};
 }
 
 void Records::prefetch(std::span<const Bytes> keys) const {
@@ -83,9 +85,10 @@ std::optional<Bytes> Records::value_of(Bytes key, const FetchedValues& fetched_v
 }
 
 /// Adds a key's previous record, if any, to the dead bytes. Returns whether the key existed.
-bool Records::add_dead_bytes(std::optional<u64> slot) {
-  if (slot && is_on_disk(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
-  return slot.has_value();
+bool Records::add_dead_bytes(std::optional<u64> keydir_value) {
+  if (keydir_value && is_on_disk(*keydir_value))
+    dead_bytes_ += RecordLocation::unpack(*keydir_value).length;
+  return keydir_value.has_value();
 }
 
 void Records::put(Bytes key, Bytes value, RecordLocation location) {
@@ -93,13 +96,13 @@ void Records::put(Bytes key, Bytes value, RecordLocation location) {
   cache_.prefetch_slot(location.pack());
   const u64 hash = prefetch_slots(key);
   prefetch_entries(hash);
-  put_slot(hash, key, location.pack());
+  put_keydir_value(hash, key, location.pack());
   cache_.put(location, value);
 }
 
 DerivedValue Records::put_computed(LogIndex index, u32 value_number, Bytes key, Bytes value) {
   const u64 handle = pending_.add(index, value_number, key, value);
-  put_slot(keydir_.hash_of(key), key, kPendingHandleBit | handle);
+  put_keydir_value(keydir_.hash_of(key), key, kPendingHandleBit | handle);
   return DerivedValue{.index = index,
                       .value_number = value_number,
                       .key = pending_.key(handle),
@@ -107,12 +110,12 @@ DerivedValue Records::put_computed(LogIndex index, u32 value_number, Bytes key, 
 }
 
 void Records::put_uncached(Bytes key, RecordLocation location) {
-  put_slot(keydir_.hash_of(key), key, location.pack());
+  put_keydir_value(keydir_.hash_of(key), key, location.pack());
 }
 
-void Records::put_slot(u64 hash, Bytes key, u64 slot) {
-  add_dead_bytes(keydir_.put(hash, key, slot));
-  if (tracks_modified_keys_) track_change(hash, key, slot);
+void Records::put_keydir_value(u64 hash, Bytes key, u64 keydir_value) {
+  add_dead_bytes(keydir_.put(hash, key, keydir_value));
+  if (tracks_modified_keys_) track_change(hash, key, keydir_value);
 }
 
 void Records::derived_durable(LogIndex index, u32 value_number, RecordLocation location) {
@@ -121,12 +124,13 @@ void Records::derived_durable(LogIndex index, u32 value_number, RecordLocation l
   const Bytes key = pending_.key(*handle);
   cache_.prefetch_slot(location.pack());
   prefetch_entries(prefetch_slots(key));
-  const u64 slot = kPendingHandleBit | *handle;
+  const u64 keydir_value = kPendingHandleBit | *handle;
   // Repoint the key only if no later command has overwritten it.
-  if (keydir_.replace(key, slot, location.pack())) cache_.put(location, pending_.value(*handle));
+  if (keydir_.replace(key, keydir_value, location.pack()))
+    cache_.put(location, pending_.value(*handle));
   if (tracks_modified_keys_) {
-    if (changes_.replace(key, slot, location.pack())) changed_values_not_on_disk_ -= 1;
-    if (frozen_keys_.replace(key, slot, location.pack())) frozen_values_not_on_disk_ -= 1;
+    if (changes_.replace(key, keydir_value, location.pack())) changed_values_not_on_disk_ -= 1;
+    if (frozen_keys_.replace(key, keydir_value, location.pack())) frozen_values_not_on_disk_ -= 1;
   }
   pending_.done(*handle);
 }
@@ -140,7 +144,7 @@ bool Records::erase(Bytes key) {
 }
 
 void Records::erase_all() {
-  keydir_.for_each([&](Bytes, u64 slot) { add_dead_bytes(slot); });
+  keydir_.for_each([&](Bytes, u64 keydir_value) { add_dead_bytes(keydir_value); });
   keydir_.erase_all();
   key_expiries_.erase_all();
   changes_.clear();
@@ -169,18 +173,18 @@ u64 Records::erase_expired(std::size_t table) {
 // A three-stage pipeline: prefetch the key's slots, prefetch its entries, then insert it.
 [[gnu::flatten]] void BulkPuts::put(u32 offset, u32 length, Bytes key) {
   if (queued_count_ - inserted_count_ == kPipelineDepth) put_oldest();
-  row(queued_count_++) = {
+  pipeline_slot(queued_count_++) = {
       .key = key,
       .hash = records_.prefetch_slots(key),
       .encoded_location = RecordLocation::of(segment_, offset_ + offset, length).pack()};
   if (queued_count_ >= kPipelineDepth / 2) {
-    records_.prefetch_entries(row(queued_count_ - kPipelineDepth / 2).hash);
+    records_.prefetch_entries(pipeline_slot(queued_count_ - kPipelineDepth / 2).hash);
   }
 }
 
 void BulkPuts::put_oldest() {
-  const PendingPut& oldest = row(inserted_count_++);
-  records_.put_slot(oldest.hash, oldest.key, oldest.encoded_location);
+  const PendingPut& oldest = pipeline_slot(inserted_count_++);
+  records_.put_keydir_value(oldest.hash, oldest.key, oldest.encoded_location);
 }
 
 void BulkPuts::flush() {
@@ -189,10 +193,10 @@ void BulkPuts::flush() {
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
-void Records::track_change(u64 hash, Bytes key, u64 slot) {
-  const auto old_slot = changes_.put(hash, key, slot);
-  if (old_slot && is_pending_derived(*old_slot)) changed_values_not_on_disk_ -= 1;
-  if (is_pending_derived(slot)) changed_values_not_on_disk_ += 1;
+void Records::track_change(u64 hash, Bytes key, u64 keydir_value) {
+  const auto old_keydir_value = changes_.put(hash, key, keydir_value);
+  if (old_keydir_value && is_pending_derived(*old_keydir_value)) changed_values_not_on_disk_ -= 1;
+  if (is_pending_derived(keydir_value)) changed_values_not_on_disk_ += 1;
 }
 
 void Records::freeze() {

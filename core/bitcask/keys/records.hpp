@@ -44,7 +44,7 @@ class Records {
   struct Options {
     u64 cache_bytes = 64ULL << 20;  // value cache capacity; 0 disables the cache
     u64 salt = 0;                   // keydir hash salt (key_order.hpp)
-    u64 table_keys_max = kShippedBounds.table_keys_max;
+    u64 table_keys_max = kProductionBounds.table_keys_max;
     u64 secret = 0;  // secret key for the SlotHash of every table
   };
   explicit Records(const Options& options)
@@ -115,7 +115,7 @@ class Records {
   }
   /// Maps every key to its packed location. The top bit is set if the value is not on disk yet.
   [[nodiscard]] const Keydir& keydir() const { return keydir_; }
-  static constexpr bool is_on_disk(u64 slot) { return slot >> 63 == 0; }
+  static constexpr bool is_on_disk(u64 keydir_value) { return keydir_value >> 63 == 0; }
 
   /// Repoints `key` after a merge copied its record. Returns false if the key has changed since.
   bool relocate(Bytes key, const RecordLocation& from, const RecordLocation& to);
@@ -135,20 +135,22 @@ class Records {
   /// Calls visit(Bytes key, KeyLookup) for each key, in keydir order. Used by checkers.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    keydir_.for_each([&](Bytes key, u64 slot) {
-      if (!key_expiries_.has_expired(key)) visit(key, resolve(slot));
+    keydir_.for_each([&](Bytes key, u64 keydir_value) {
+      if (!key_expiries_.has_expired(key)) visit(key, resolve(keydir_value));
     });
   }
 
  private:
   friend class BulkPuts;
-  [[nodiscard]] KeyLookup resolve(u64 slot) const;
+  [[nodiscard]] KeyLookup resolve(u64 keydir_value) const;
   [[nodiscard]] u64 prefetch_slots(Bytes key) const;
   void prefetch_entries(u64 hash) const;
-  void put_slot(u64 hash, Bytes key, u64 slot);
-  void track_change(Bytes key, u64 slot) { track_change(changes_.hash_of(key), key, slot); }
-  void track_change(u64 hash, Bytes key, u64 slot);
-  bool add_dead_bytes(std::optional<u64> slot);
+  void put_keydir_value(u64 hash, Bytes key, u64 keydir_value);
+  void track_change(Bytes key, u64 keydir_value) {
+    track_change(changes_.hash_of(key), key, keydir_value);
+  }
+  void track_change(u64 hash, Bytes key, u64 keydir_value);
+  bool add_dead_bytes(std::optional<u64> keydir_value);
 
   Keydir keydir_;
   ValueCache cache_;
@@ -186,7 +188,7 @@ class BulkPuts {
     u64 hash = 0;
     u64 encoded_location = 0;
   };
-  PendingPut& row(std::size_t number) { return rows_[number % kPipelineDepth]; }
+  PendingPut& pipeline_slot(std::size_t number) { return pipeline_[number % kPipelineDepth]; }
   void put_oldest();
 
   Records& records_;
@@ -194,7 +196,7 @@ class BulkPuts {
   u64 offset_;
   std::size_t queued_count_ = 0;
   std::size_t inserted_count_ = 0;
-  std::array<PendingPut, kPipelineDepth> rows_{};
+  std::array<PendingPut, kPipelineDepth> pipeline_{};
 };
 
 }  // namespace snowflk::bitcask

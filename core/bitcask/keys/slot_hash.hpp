@@ -15,7 +15,7 @@ namespace snowflk::bitcask {
 
 /// A longer probe sequence indicates hash flooding: at a load factor of 3/4, random keys
 /// practically never need this many probes.
-inline constexpr u64 kProbesMax = 512;
+inline constexpr u64 kProbeLengthMax = 512;
 
 class SlotHash {
  public:

@@ -115,7 +115,7 @@ void ValueCache::insert(u64 location, u64 ring_position) {
   table_[slot] =
       Slot{.ring_position = static_cast<u32>(ring_position / 8 + 1), .hash = hash_of(location)};
   count_ += 1;
-  if (((slot - table_[slot].hash) & (table_.size() - 1)) > kProbesMax && !uses_siphash()) {
+  if (((slot - table_[slot].hash) & (table_.size() - 1)) > kProbeLengthMax && !uses_siphash()) {
     switch_to_siphash();
   }
 }

@@ -14,7 +14,7 @@ namespace snowflk::bitcask {
 
 class EntryCache {
  public:
-  explicit EntryCache(u64 budget) : budget_(budget) {}
+  explicit EntryCache(u64 budget) : budget_bytes_(budget) {}
 
   /// REQUIRES: the cache is empty, or `index` directly follows its last entry.
   void append(LogIndex index, Bytes payload);
@@ -25,34 +25,32 @@ class EntryCache {
 
   /// The result is valid until the next non-const call.
   [[nodiscard]] std::optional<Bytes> find(LogIndex index) const;
-  /// The total size of the cached payloads.
-  [[nodiscard]] u64 held() const { return cached_payload_bytes_; }
 
  private:
-  struct Row {
+  struct PayloadRange {
     u64 ring_offset = 0;
     u32 size = 0;
     SNOWFLK_STATE(ring_offset, size);
   };
-  [[nodiscard]] const Row& row(u64 position) const {
-    return rows_[(first_row_ + position) & (rows_.size() - 1)];
+  [[nodiscard]] const PayloadRange& payload_range(u64 position) const {
+    return payload_ranges_[(first_range_ + position) & (payload_ranges_.size() - 1)];
   }
   void evict();
   void pop_front();
   [[nodiscard]] std::optional<u64> find_free_offset(u64 size) const;
   void grow_bytes(u64 size);
-  void grow_rows();
+  void grow_payload_ranges();
 
-  u64 budget_ = 0;
+  u64 budget_bytes_ = 0;
   u64 cached_payload_bytes_ = 0;
   u64 first_index_ = 0;  // log index of the oldest cached entry
   u64 count_ = 0;
-  u64 first_row_ = 0;
+  u64 first_range_ = 0;
   LogIndex durable_;
-  std::vector<Row> rows_;         // a ring; its size is a power of two
-  std::vector<std::byte> bytes_;  // ring buffer; each payload is contiguous
-  SNOWFLK_STATE(budget_, cached_payload_bytes_, first_index_, count_, first_row_, durable_, rows_,
-                bytes_);
+  std::vector<PayloadRange> payload_ranges_;  // a ring; its size is a power of two
+  std::vector<std::byte> bytes_;              // ring buffer; each payload is contiguous
+  SNOWFLK_STATE(budget_bytes_, cached_payload_bytes_, first_index_, count_, first_range_, durable_,
+                payload_ranges_, bytes_);
 };
 
 }  // namespace snowflk::bitcask

@@ -26,7 +26,7 @@ class MetaWriter {
   void erase_next_slot(unsigned unreadable_files, Output out);
 
   /// The content of the next generation. The setters below change it, and flush() writes it.
-  [[nodiscard]] const Meta& wanted() const { return next_meta_; }
+  [[nodiscard]] const Meta& latest() const { return next_meta_; }
   /// `ticket` is the change's sequence number, or 0 if nothing waits for its durability.
   void set_hard_state(Term term, NodeId vote, u64 ticket);
   void set_manifest(u64 generation, u32 crc);

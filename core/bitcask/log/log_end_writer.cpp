@@ -17,7 +17,7 @@ void LogEndWriter::flush(Instant now, bool idle, Output out) {
   if (busy() || !is_behind()) return;
   const bool urgent = (idle || closing_) && !last_write_lacked_space_;
   if (!urgent && now < next_log_end_write_at_) return;
-  next_log_end_write_at_ = now + kInterval;
+  next_log_end_write_at_ = now + kUpdateInterval;
   last_write_lacked_space_ = false;
   if (exists_) return write(out);
   first_operation_ = last_operation_ =

@@ -14,24 +14,24 @@ namespace snowflk::bitcask {
 class LogEndWriter {
  public:
   /// The interval between updates under load, and between retries on a full disk.
-  static constexpr Duration kInterval = seconds(1);
+  static constexpr Duration kUpdateInterval = seconds(1);
 
   /// `exists`: the file is present with its full size. `slot`: the slot to write first.
   void start(bool exists, u64 slot);
   /// Sets the record to write next. REQUIRES: the batch that it names is durable.
   void advance(const LogEndRecord& record) { latest_log_end_ = record; }
   /// The latest record passed to advance(), which may not be written yet.
-  [[nodiscard]] const LogEndRecord& wanted() const { return latest_log_end_; }
+  [[nodiscard]] const LogEndRecord& latest() const { return latest_log_end_; }
   /// Prepares for shutdown: updates are no longer delayed, and one that hit a full disk is retried.
   void close();
   [[nodiscard]] bool is_closing() const { return closing_; }
 
-  /// Starts a write if one is due. If the log is `idle`, does not wait for `kInterval`.
+  /// Starts a write if one is due. If the log is `idle`, does not wait for `kUpdateInterval`.
   void flush(Instant now, bool idle, Output out);
   [[nodiscard]] Instant deadline() const {
     return !busy() && is_behind() ? next_log_end_write_at_ : kNever;
   }
-  /// Whether wanted() is durable in the file, or the disk has no space for it.
+  /// Whether latest() is durable in the file, or the disk has no space for it.
   [[nodiscard]] bool has_no_pending_io() const {
     return !busy() && (!is_behind() || last_write_lacked_space_);
   }

@@ -13,8 +13,8 @@ void SegmentRotator::start(Manifest&& manifest, u64 next_segment) {
   next_segment_ = next_segment;
 }
 
-void SegmentRotator::make(const SegmentHeader& header, u64 base_index,
-                          unsigned missing_meta_files_mask, Output out) {
+void SegmentRotator::create_segment(const SegmentHeader& header, u64 base_index,
+                                    unsigned missing_meta_files_mask, Output out) {
   SNOWFLK_ASSERT(can_create_segment());
   SNOWFLK_ASSERT(header.segment == next_segment_);
   next_segment_ += 1;
@@ -91,8 +91,9 @@ void SegmentRotator::add_segment_to_manifest() {
 void SegmentRotator::write_next_manifest(Output out) {
   for (const Removal& removal : removals_) {
     if (!removal.durable) continue;
-    std::erase_if(manifest_.segments,
-                  [&](const ManifestSegment& row) { return row.segment == removal.segment; });
+    std::erase_if(manifest_.segments, [&](const ManifestSegment& listed_segment) {
+      return listed_segment.segment == removal.segment;
+    });
   }
   std::erase_if(removals_, [](const Removal& removal) { return removal.durable; });
   manifest_.generation += 1;
@@ -171,20 +172,22 @@ void SegmentRotator::remove_files(Output out) {
   const auto unlink = [&](FileId file) {
     in_flight_unlinks_.push_back(out.disk.issue(Lane::background, Unlink{.file = file}));
   };
-  SNOWFLK_MAYBE(stale_.empty());
+  SNOWFLK_MAYBE(stale_files_to_remove_.empty());
   const FileId current{FileKind::manifest, manifest_.generation};
-  for (const FileId file : stale_) {
+  for (const FileId file : stale_files_to_remove_) {
     if (file != current && !is_pinned(file)) unlink(file);
   }
-  std::erase_if(stale_, [&](FileId file) { return !is_pinned(file); });
-  for (const ManifestSegment& row : manifest_.segments) {
-    const auto existing_removal = std::ranges::find(removals_, row.segment, &Removal::segment);
-    if (!row.is_obsolete_segment || existing_removal != removals_.end() ||
-        is_pinned({FileKind::segment, row.segment})) {
+  std::erase_if(stale_files_to_remove_, [&](FileId file) { return !is_pinned(file); });
+  for (const ManifestSegment& listed_segment : manifest_.segments) {
+    const auto existing_removal =
+        std::ranges::find(removals_, listed_segment.segment, &Removal::segment);
+    if (!listed_segment.is_obsolete_segment || existing_removal != removals_.end() ||
+        is_pinned({FileKind::segment, listed_segment.segment})) {
       continue;
     }
-    unlink({FileKind::segment, row.segment});
-    removals_.push_back({.segment = row.segment, .unlink_operation = in_flight_unlinks_.back()});
+    unlink({FileKind::segment, listed_segment.segment});
+    removals_.push_back(
+        {.segment = listed_segment.segment, .unlink_operation = in_flight_unlinks_.back()});
   }
   // A segment stays in the manifest until its unlink is durable, because recovery treats an
   // unlisted segment with data as corruption. If there is no snapshot, the next startup removes
@@ -237,11 +240,11 @@ Instant SegmentRotator::deadline() const {
 }
 
 void SegmentRotator::mark_obsolete(u64 segment) {
-  for (ManifestSegment& row : manifest_.segments) {
-    if (row.segment == segment) row.is_obsolete_segment = true;
+  for (ManifestSegment& listed_segment : manifest_.segments) {
+    if (listed_segment.segment == segment) listed_segment.is_obsolete_segment = true;
   }
 }
 
-void SegmentRotator::schedule_file_removal(FileId file) { stale_.push_back(file); }
+void SegmentRotator::schedule_file_removal(FileId file) { stale_files_to_remove_.push_back(file); }
 
 }  // namespace snowflk::bitcask

@@ -43,8 +43,8 @@ class SegmentRotator {
 
   /// Starts creating a segment. `missing_meta_files_mask` is a bitmask of metadata files to create
   /// first. REQUIRES: can_create_segment().
-  void make(const SegmentHeader& header, u64 base_index, unsigned missing_meta_files_mask,
-            Output out);
+  void create_segment(const SegmentHeader& header, u64 base_index, unsigned missing_meta_files_mask,
+                      Output out);
   /// Sets a smaller size to fall back to if the segment being created does not fit on the disk.
   void set_fallback_size(u64 bytes) { fallback_segment_bytes_ = bytes; }
   /// Sets the bitmask of metadata files to create before the next edit().
@@ -117,8 +117,8 @@ class SegmentRotator {
   /// Drops from the manifest the obsolete segments for which is_deleted(segment) is true.
   template <class IsDeleted>
   void forget_deleted_segments(IsDeleted&& is_deleted) {
-    std::erase_if(manifest_.segments, [&](const ManifestSegment& row) {
-      return row.is_obsolete_segment && is_deleted(row.segment);
+    std::erase_if(manifest_.segments, [&](const ManifestSegment& listed_segment) {
+      return listed_segment.is_obsolete_segment && is_deleted(listed_segment.segment);
     });
   }
 
@@ -155,7 +155,7 @@ class SegmentRotator {
   std::optional<Instant> retry_at_;
   std::vector<std::byte> header_bytes_;
   std::vector<std::byte> manifest_bytes_;
-  std::vector<FileId> stale_;
+  std::vector<FileId> stale_files_to_remove_;
   u64 headroom_ = 0;
   std::vector<FileId> pinned_file_ids_;  // pinned files, sorted
   bool pin_delays_removal_ = false;
@@ -165,8 +165,8 @@ class SegmentRotator {
   std::vector<u64> in_flight_unlinks_;  // in-flight unlinks, whose failure is harmless
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, is_creating_segment_, spare_segment_,
                 fallback_segment_bytes_, base_index_, missing_meta_, awaited_disk_operation_,
-                lacks_space_, retry_at_, header_bytes_, manifest_bytes_, stale_, headroom_,
-                created_with_headroom_, pinned_file_ids_, pin_delays_removal_,
+                lacks_space_, retry_at_, header_bytes_, manifest_bytes_, stale_files_to_remove_,
+                headroom_, created_with_headroom_, pinned_file_ids_, pin_delays_removal_,
                 has_pending_removals_, removals_, in_flight_unlinks_);
 };
 

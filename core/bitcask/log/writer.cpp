@@ -15,7 +15,7 @@ void Writer::start(const SegmentHeader& segment, u64 body_bytes_max) {
 }
 
 void Writer::rotate(const SegmentHeader& segment) {
-  SNOWFLK_ASSERT(!flying());
+  SNOWFLK_ASSERT(!has_batch_in_flight());
   SNOWFLK_ASSERT(segment.segment > segment_.segment);
   segment_ = segment;
   seed_ = segment_seed(segment);
@@ -70,7 +70,7 @@ void Writer::write_sync_marker(const BatchContext& context, Output out) {
 }
 
 void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out) {
-  SNOWFLK_ASSERT(!flying());
+  SNOWFLK_ASSERT(!has_batch_in_flight());
   SNOWFLK_ASSERT(durable_ + 1 == header.sequence);  // one batch in flight
   if (prefix.entries == 0) header.first_index = 0;
   const BatchBody body = batch_buffer_.body(prefix);
@@ -118,11 +118,11 @@ void Writer::record_derived_locations(const BatchHeader& header, const BatchBody
 }
 
 bool Writer::is_batch_synced(u64 up_to) const {
-  return flying() && up_to >= in_flight_batch_.last_operation;
+  return has_batch_in_flight() && up_to >= in_flight_batch_.last_operation;
 }
 
 void Writer::complete_batch() {
-  SNOWFLK_ASSERT(flying());
+  SNOWFLK_ASSERT(has_batch_in_flight());
   durable_ = in_flight_batch_.sequence;
   in_flight_batch_.sequence = 0;
   in_flight_batch_.first_ticket = 0;
@@ -131,15 +131,15 @@ void Writer::complete_batch() {
 void Writer::truncate(LogIndex from, u64 ticket) {
   const bool already_written = from <= last_written_index_;
   batch_buffer_.truncate(from, already_written, ticket);
-  SNOWFLK_MAYBE(flying());  // Entries in flight may be truncated.
-  if (flying()) {
+  SNOWFLK_MAYBE(has_batch_in_flight());  // Entries in flight may be truncated.
+  if (has_batch_in_flight()) {
     in_flight_batch_.last_index_once_durable =
         std::min(in_flight_batch_.last_index_once_durable, from.value - 1);
   }
 }
 
 bool Writer::owns(u64 sequence) const {
-  return flying() && in_flight_batch_.first_operation <= sequence &&
+  return has_batch_in_flight() && in_flight_batch_.first_operation <= sequence &&
          sequence <= in_flight_batch_.last_operation;
 }
 

@@ -57,7 +57,7 @@ class Writer {
   [[nodiscard]] BatchBuffer& batch_buffer() { return batch_buffer_; }
   [[nodiscard]] const BatchBuffer& batch_buffer() const { return batch_buffer_; }
   [[nodiscard]] const InFlightBatch& in_flight_batch() const { return in_flight_batch_; }
-  [[nodiscard]] bool flying() const { return in_flight_batch_.sequence != 0; }
+  [[nodiscard]] bool has_batch_in_flight() const { return in_flight_batch_.sequence != 0; }
   [[nodiscard]] u64 body_bytes_max() const { return batch_body_bytes_max_; }
   [[nodiscard]] const SegmentHeader& segment() const { return segment_; }
   [[nodiscard]] u32 seed() const { return seed_; }

@@ -16,11 +16,11 @@ class LogBuilder {
   }
 
   std::optional<Corruption> run() {
-    for (std::size_t k = 0; k < analysis_.kept.size(); ++k) {
-      const ClassifiedRegion& classified = analysis_.regions[analysis_.kept[k]];
+    for (std::size_t batch_index = 0; batch_index < analysis_.retained.size(); ++batch_index) {
+      const ClassifiedRegion& classified = analysis_.regions[analysis_.retained[batch_index]];
       const SegmentScan& segment = segments_[classified.segment];
       const SegmentRegion& region = segment.regions[classified.region];
-      const bool tail = k >= analysis_.proven_durable_count;
+      const bool tail = batch_index >= analysis_.proven_durable_count;
       if (out_.starts.empty() || out_.starts.back().segment != segment.header.segment) {
         record_segment_start(segment, region);
       }

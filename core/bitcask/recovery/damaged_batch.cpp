@@ -69,7 +69,7 @@ void DamagedBatch::advance() {
   current_entry_position_ += 1;
 }
 
-std::optional<LogIndex> DamagedBatch::wanted() {
+std::optional<LogIndex> DamagedBatch::next_entry_to_fetch() {
   std::vector<std::byte> payload;
   for (; current_entry_position_ < extent_.count; advance()) {
     if (row_is_suspect() || !is_intact(payload)) return extent_.first + current_entry_position_;
@@ -106,9 +106,10 @@ bool DamagedBatch::seal() {
   recompute_checksums(body_bytes_, extent_.seed, bytes_);
   // The header holds CRCs of CRCs, in which two bit flips in the body can cancel out. So a checksum
   // sector whose CRC is unchanged must also be unchanged byte for byte.
-  for (u64 at = 0; at < old_checksums.size(); at += kDiskSectorBytes) {
-    const Bytes old_sector = Bytes{old_checksums}.subspan(at, kDiskSectorBytes);
-    const Bytes recomputed = checksums.subspan(at, kDiskSectorBytes);
+  for (u64 sector_offset = 0; sector_offset < old_checksums.size();
+       sector_offset += kDiskSectorBytes) {
+    const Bytes old_sector = Bytes{old_checksums}.subspan(sector_offset, kDiskSectorBytes);
+    const Bytes recomputed = checksums.subspan(sector_offset, kDiskSectorBytes);
     const bool was_intact = crc32c(old_sector, extent_.seed) == crc32c(recomputed, extent_.seed);
     if (was_intact && !std::ranges::equal(old_sector, recomputed)) return false;
   }

@@ -35,14 +35,14 @@ class DamagedBatch {
   bool open(const BatchExtent& extent, Bytes bytes_read, bool repair_entry_table);
 
   /// Advances to the next entry that must be fetched from a peer. Returns nullopt if none remains.
-  std::optional<LogIndex> wanted();
+  std::optional<LogIndex> next_entry_to_fetch();
   /// Patches in a peer's copy of the current entry. Returns false if the copy does not match.
   bool take(const EntryRow& row, Bytes payload);
   /// Keeps the current entry unchanged, when no peer has it. Returns false if its payload is
   /// corrupt.
   bool keep_current_entry();
   /// Recomputes the checksums. Returns true if bytes() now matches the original batch. REQUIRES:
-  /// wanted() returned nullopt.
+  /// next_entry_to_fetch() returned nullopt.
   bool seal();
   [[nodiscard]] Bytes bytes() const { return bytes_; }
 

@@ -26,15 +26,17 @@ class LogAnalyzer {
 
   LogAnalysis run() {
     group_by_incarnation();
-    for (const IncarnationRange& group : groups_) assign_sequences(group);
-    const std::size_t live_group = newest_valid_group();
-    for (std::size_t g = live_group; g < groups_.size(); ++g) {
-      classify_newest_group(groups_[g], has_valid_start(g));
+    for (const IncarnationRange& group : incarnations_) assign_sequences(group);
+    const std::size_t newest_incarnation_index = newest_valid_group();
+    for (std::size_t group_index = newest_incarnation_index; group_index < incarnations_.size();
+         ++group_index) {
+      classify_newest_group(incarnations_[group_index], has_valid_start(group_index));
     }
-    follow_recovery_batches(live_group);
+    follow_recovery_batches(newest_incarnation_index);
     classify_discarded_regions();
     find_first_corruption();
-    if (live_group < groups_.size() && !out_.corruption) retain_newest_group(live_group);
+    if (newest_incarnation_index < incarnations_.size() && !out_.corruption)
+      retain_newest_group(newest_incarnation_index);
     return std::move(out_);
   }
 
@@ -44,29 +46,32 @@ class LogAnalyzer {
   }
 
   void group_by_incarnation() {
-    for (std::size_t s = 0; s < segments_.size(); ++s) {
-      const Incarnation incarnation = segments_[s].header.incarnation;
-      if (groups_.empty() || groups_.back().incarnation != incarnation) {
+    for (std::size_t segment_index = 0; segment_index < segments_.size(); ++segment_index) {
+      const Incarnation incarnation = segments_[segment_index].header.incarnation;
+      if (incarnations_.empty() || incarnations_.back().incarnation != incarnation) {
         const bool has_known_durable_batch = incarnation == known_durable_.incarnation;
-        groups_.push_back(
+        incarnations_.push_back(
             {.incarnation = incarnation,
              .begin = out_.regions.size(),
              .end = out_.regions.size(),
              .proven_durable = has_known_durable_batch ? known_durable_.sequence : 0});
       }
-      for (std::size_t p = 0; p < segments_[s].regions.size(); ++p) {
-        out_.regions.push_back({.segment = s, .region = p, .classification = {}});
-        if (segments_[s].regions[p].has_header()) {
-          accumulate_header_state(segments_[s].regions[p].header);
+      for (std::size_t position_in_segment = 0;
+           position_in_segment < segments_[segment_index].regions.size(); ++position_in_segment) {
+        out_.regions.push_back(
+            {.segment = segment_index, .region = position_in_segment, .classification = {}});
+        if (segments_[segment_index].regions[position_in_segment].has_header()) {
+          accumulate_header_state(segments_[segment_index].regions[position_in_segment].header);
         }
       }
-      groups_.back().end = out_.regions.size();
+      incarnations_.back().end = out_.regions.size();
     }
   }
 
   // The term, vote and commit index in an intact header are valid even if the body is corrupt.
   void accumulate_header_state(const BatchHeader& header) {
-    groups_.back().proven_durable = std::max(groups_.back().proven_durable, header.durable_upto);
+    incarnations_.back().proven_durable =
+        std::max(incarnations_.back().proven_durable, header.durable_upto);
     out_.commit = std::max(out_.commit, header.commit);
     if (header.term > out_.term) {
       out_.term = header.term;
@@ -100,15 +105,17 @@ class LogAnalyzer {
   // Returns the newest incarnation whose recovery batch is intact. That batch determines which
   // batches of earlier incarnations are retained.
   [[nodiscard]] std::size_t newest_valid_group() const {
-    for (std::size_t g = groups_.size(); g > 0; --g) {
-      if (has_valid_start(g - 1)) return g - 1;
+    for (std::size_t group_index = incarnations_.size(); group_index > 0; --group_index) {
+      if (has_valid_start(group_index - 1)) return group_index - 1;
     }
     return 0;
   }
-  [[nodiscard]] bool has_valid_start(std::size_t g) const {
-    if (g >= groups_.size() || groups_[g].begin == groups_[g].end) return false;
-    if (is_partly_compacted(groups_[g])) return true;
-    const SegmentRegion& first = region(groups_[g].begin);
+  [[nodiscard]] bool has_valid_start(std::size_t group_index) const {
+    if (group_index >= incarnations_.size() ||
+        incarnations_[group_index].begin == incarnations_[group_index].end)
+      return false;
+    if (is_partly_compacted(incarnations_[group_index])) return true;
+    const SegmentRegion& first = region(incarnations_[group_index].begin);
     return first.has_header() && first.header.is_recovery_batch() &&
            first.body == RegionBody::intact;
   }
@@ -142,23 +149,25 @@ class LogAnalyzer {
   }
 
   // Follows the back pointers of the recovery batches, from the newest incarnation to the oldest.
-  void follow_recovery_batches(std::size_t live_group) {
-    if (!has_valid_start(live_group)) return;
-    std::vector<std::size_t> chain;  // indexes into `groups_`, newest incarnation first
-    BatchId kept = last_retained_batch(groups_[live_group]);
-    for (std::size_t g = live_group; kept.incarnation.value != 0 && !is_compacted(kept);) {
-      while (g > 0 && groups_[g - 1].incarnation > kept.incarnation) g -= 1;
-      if (g == 0 || groups_[g - 1].incarnation != kept.incarnation) {
-        report_missing_batch(groups_[live_group], kept);
+  void follow_recovery_batches(std::size_t newest_incarnation_index) {
+    if (!has_valid_start(newest_incarnation_index)) return;
+    std::vector<std::size_t> chain;  // indexes into `incarnations_`, newest incarnation first
+    BatchId retained = last_retained_batch(incarnations_[newest_incarnation_index]);
+    for (std::size_t group_index = newest_incarnation_index;
+         retained.incarnation.value != 0 && !is_compacted(retained);) {
+      while (group_index > 0 && incarnations_[group_index - 1].incarnation > retained.incarnation)
+        group_index -= 1;
+      if (group_index == 0 || incarnations_[group_index - 1].incarnation != retained.incarnation) {
+        report_missing_batch(incarnations_[newest_incarnation_index], retained);
         return;
       }
-      g -= 1;
-      classify_retained(groups_[g], kept.sequence);
-      chain.push_back(g);
-      if (!has_valid_start(g)) break;  // A corrupt recovery batch is reported separately.
-      kept = last_retained_batch(groups_[g]);
+      group_index -= 1;
+      classify_retained(incarnations_[group_index], retained.sequence);
+      chain.push_back(group_index);
+      if (!has_valid_start(group_index)) break;  // A corrupt recovery batch is reported separately.
+      retained = last_retained_batch(incarnations_[group_index]);
     }
-    for (std::size_t c = chain.size(); c > 0; --c) retain_batches(groups_[chain[c - 1]]);
+    for (std::size_t c = chain.size(); c > 0; --c) retain_batches(incarnations_[chain[c - 1]]);
   }
 
   [[nodiscard]] BatchId last_retained_batch(const IncarnationRange& group) const {
@@ -190,15 +199,15 @@ class LogAnalyzer {
     }
   }
 
-  void report_missing_batch(const IncarnationRange& group, const BatchId& kept) {
+  void report_missing_batch(const IncarnationRange& group, const BatchId& retained) {
     if (out_.corruption) return;
     const std::size_t segment = group.begin < group.end ? out_.regions[group.begin].segment : 0;
     out_.corruption =
         Corruption{.file = {FileKind::segment, segments_[segment].header.segment},
                    .offset = 0,
                    .rule = rules::kRetainedBatchMissing,
-                   .what = "batch " + std::to_string(kept.sequence) + " of incarnation " +
-                           std::to_string(kept.incarnation.value) +
+                   .what = "batch " + std::to_string(retained.sequence) + " of incarnation " +
+                           std::to_string(retained.incarnation.value) +
                            " is kept by a later incarnation, but missing"};
   }
 
@@ -232,21 +241,22 @@ class LogAnalyzer {
                               std::string(problem)};
   }
 
-  void retain_newest_group(std::size_t live_group) {
-    if (!has_valid_start(live_group)) {
-      out_.proven_durable_count = out_.kept.size();
+  void retain_newest_group(std::size_t newest_incarnation_index) {
+    if (!has_valid_start(newest_incarnation_index)) {
+      out_.proven_durable_count = out_.retained.size();
       return;
     }
-    const IncarnationRange& group = groups_[live_group];
-    const std::size_t earlier_batch_count = out_.kept.size();
+    const IncarnationRange& group = incarnations_[newest_incarnation_index];
+    const std::size_t earlier_batch_count = out_.retained.size();
     retain_batches(group);
     out_.witnessed = last_retained_batch(group);
     out_.proven_durable_count = earlier_batch_count;
-    for (std::size_t k = earlier_batch_count; k < out_.kept.size(); ++k) {
-      if (out_.regions[out_.kept[k]].durability != DurabilityProof::witnessed) break;
-      out_.proven_durable_count = k + 1;
+    for (std::size_t batch_index = earlier_batch_count; batch_index < out_.retained.size();
+         ++batch_index) {
+      if (out_.regions[out_.retained[batch_index]].durability != DurabilityProof::witnessed) break;
+      out_.proven_durable_count = batch_index + 1;
       out_.witnessed = {.incarnation = group.incarnation,
-                        .sequence = out_.regions[out_.kept[k]].sequence};
+                        .sequence = out_.regions[out_.retained[batch_index]].sequence};
     }
   }
 
@@ -269,8 +279,8 @@ class LogAnalyzer {
         out_.corruption = corruption_at(region_index, rules::kHashChainBroken,
                                         "does not follow the one before it");
       }
-      out_.kept.push_back(region_index);
-      chain = region(region_index).extend_hash_chain;
+      out_.retained.push_back(region_index);
+      chain = region(region_index).next_hash_chain;
       expected = header.sequence + 1;
     }
   }
@@ -278,7 +288,7 @@ class LogAnalyzer {
   std::span<const SegmentScan> segments_;
   const LogStart& start_;
   const BatchId& known_durable_;
-  std::vector<IncarnationRange> groups_;
+  std::vector<IncarnationRange> incarnations_;
   LogAnalysis out_;
 };
 

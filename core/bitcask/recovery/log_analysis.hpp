@@ -37,7 +37,7 @@ struct Corruption {
   u32 bytes = 0;  // read length if a single record is corrupt; otherwise 0
   SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
-/// The report for a directory whose data was deliberately dropped (data_drop.hpp).
+/// The report for a directory whose data was deliberately dropped (data_discarder.hpp).
 Corruption dropped_data_report();
 /// Formats a corruption report as an error message.
 std::string corruption_message(const Corruption& corruption);
@@ -52,8 +52,8 @@ struct ClassifiedRegion {
 
 struct LogAnalysis {
   std::vector<ClassifiedRegion> regions;  // the regions of all segments, in order
-  std::vector<std::size_t> kept;          // indexes of the retained batches, in log order
-  std::size_t proven_durable_count = 0;   // length of the prefix of `kept` proven durable
+  std::vector<std::size_t> retained;      // indexes of the retained batches, in log order
+  std::size_t proven_durable_count = 0;   // length of the prefix of `retained` proven durable
   BatchId witnessed;                      // last batch proven durable
   std::optional<Corruption> corruption;   // the first corrupt or out-of-sequence batch
   Term term;                              // highest term in any batch header

@@ -31,7 +31,7 @@ void Recovery::start(const StoreOptions& options, std::span<const FoundFile> fil
   std::ranges::sort(files_, {}, &FoundFile::file);
   next_segment_ = options.first_free_file_number;
   for (const FoundFile& found : files_) {
-    if (!is_numbered(found.file.kind) || found.file.number >= kMergedBit) continue;
+    if (!uses_shared_file_numbers(found.file.kind) || found.file.number >= kMergedBit) continue;
     next_segment_ = std::max(next_segment_, found.file.number + 1);
   }
   for (auto& file : slots_.slots) file.fill(std::unexpected(HeaderError::blank));
@@ -41,9 +41,9 @@ void Recovery::start(const StoreOptions& options, std::span<const FoundFile> fil
 }
 
 std::optional<u64> Recovery::listed_file_size(FileId file) const {
-  const auto at = std::ranges::lower_bound(files_, file, {}, &FoundFile::file);
-  if (at == files_.end() || at->file != file) return std::nullopt;
-  return at->size;
+  const auto listed_file = std::ranges::lower_bound(files_, file, {}, &FoundFile::file);
+  if (listed_file == files_.end() || listed_file->file != file) return std::nullopt;
+  return listed_file->size;
 }
 
 void Recovery::fail(std::string message, bool disk) {
@@ -262,14 +262,16 @@ void Recovery::read_manifest(Output out) {
 void Recovery::on_manifest_read(Output out) {
   for (const FoundFile& found : files_) {
     if (found.file.kind != FileKind::segment) continue;
-    const bool listed = std::ranges::any_of(manifest_.segments, [&](const ManifestSegment& row) {
-      return row.segment == found.file.number;
-    });
+    const bool listed =
+        std::ranges::any_of(manifest_.segments, [&](const ManifestSegment& listed_segment) {
+          return listed_segment.segment == found.file.number;
+        });
     if (!listed) unlisted_segments_.push_back(found.file.number);
   }
-  for (ManifestSegment& row : manifest_.segments) {
-    next_segment_ = std::max(next_segment_, row.segment + 1);
-    row.bytes = listed_file_size({FileKind::segment, row.segment}).value_or(0);
+  for (ManifestSegment& listed_segment : manifest_.segments) {
+    next_segment_ = std::max(next_segment_, listed_segment.segment + 1);
+    listed_segment.bytes =
+        listed_file_size({FileKind::segment, listed_segment.segment}).value_or(0);
   }
   if (const auto missing = find_missing_file()) {
     const auto& listed = missing->kind == FileKind::merged ? manifest_.merged : manifest_.hints;
@@ -312,10 +314,10 @@ std::optional<FileId> Recovery::find_missing_file() const {
 // ---- Processing completed reads ----------------------------------------------------------------
 
 void Recovery::consume_bytes(Bytes bytes, Output out) {
-  const bool whole = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
-                     step_ == RecoveryStep::log_end || step_ == RecoveryStep::tail ||
-                     (step_ == RecoveryStep::segments && !scanning_);
-  if (whole) {
+  const bool buffers_whole_file = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
+                                  step_ == RecoveryStep::log_end || step_ == RecoveryStep::tail ||
+                                  (step_ == RecoveryStep::segments && !scanning_);
+  if (buffers_whole_file) {
     buffer_.insert(buffer_.end(), bytes.begin(), bytes.end());
   } else if (step_ == RecoveryStep::segments) {
     scanner_.feed(bytes, scans_.back());

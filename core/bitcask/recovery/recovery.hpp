@@ -87,13 +87,15 @@ class Recovery {
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
   /// Segments that are safe to delete, even if a power failure loses unsynced writes.
-  [[nodiscard]] const std::vector<u64>& obsolete_segments() const { return useless_; }
+  [[nodiscard]] const std::vector<u64>& obsolete_segments() const { return obsolete_segments_; }
   /// Segments that are safe to delete only once the next recovery batch is durable.
   [[nodiscard]] const std::vector<u64>& superseded_segments() const { return superseded_segments_; }
   /// Merged files and hints that the manifest does not list, ascending.
   [[nodiscard]] std::vector<FoundFile> unlisted_snapshot_files() const;
   /// Unlisted segments and leftover manifests, to be deleted.
-  [[nodiscard]] const std::vector<FileId>& unreferenced_files() const { return stale_; }
+  [[nodiscard]] const std::vector<FileId>& unreferenced_files() const {
+    return unreferenced_files_;
+  }
   [[nodiscard]] bool found(FileId file) const { return listed_file_size(file).has_value(); }
 
  private:
@@ -163,9 +165,9 @@ class Recovery {
   LogAnalysis analysis_;
   ReconstructedLog log_;
   u64 next_segment_ = 1;
-  std::vector<u64> useless_;
+  std::vector<u64> obsolete_segments_;
   std::vector<u64> superseded_segments_;
-  std::vector<FileId> stale_;
+  std::vector<FileId> unreferenced_files_;
   // Parsed results are excluded from the simulator's state comparison: they follow from the disk
   // contents, which it already compares, and a running node does not use them.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), files_, step_, reason_, detected_corruption_,
@@ -174,7 +176,7 @@ class Recovery {
                 SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,
                 faulty_meta_files_mask_, manifest_, SNOWFLK_NOT_STATE(log_end_, scans_, scanner_),
                 scanning_, unlisted_segments_, SNOWFLK_NOT_STATE(analysis_, log_), next_segment_,
-                useless_, superseded_segments_, stale_);
+                obsolete_segments_, superseded_segments_, unreferenced_files_);
 };
 
 }  // namespace snowflk::bitcask

@@ -10,7 +10,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-bool is_in_segment(const std::vector<ManifestFile>& files, FileId file) {
+bool lists_file(const std::vector<ManifestFile>& files, FileId file) {
   return std::ranges::find(files, file.number, &ManifestFile::number) != files.end();
 }
 
@@ -122,8 +122,8 @@ void Recovery::on_segments_scanned(Output out) {
   }
   find_obsolete_files();
   SNOWFLK_MAYBE(log_.sources.empty());  // Every retained batch is proven durable.
-  SNOWFLK_MAYBE(useless_.empty());
-  SNOWFLK_MAYBE(stale_.empty());
+  SNOWFLK_MAYBE(obsolete_segments_.empty());
+  SNOWFLK_MAYBE(unreferenced_files_.empty());
   step_ = RecoveryStep::tail;
   current_file_index_ = 0;
   read_tail_payloads(out);
@@ -131,8 +131,8 @@ void Recovery::on_segments_scanned(Output out) {
 
 void Recovery::find_obsolete_files() {
   std::vector<bool> has_retained_batch(scans_.size());
-  for (const std::size_t kept : analysis_.kept) {
-    has_retained_batch[analysis_.regions[kept].segment] = true;
+  for (const std::size_t retained : analysis_.retained) {
+    has_retained_batch[analysis_.regions[retained].segment] = true;
   }
   // A recovery batch that is not proven durable may exist only in the page cache. If a power
   // failure loses it, the batches that it superseded are needed again.
@@ -142,16 +142,18 @@ void Recovery::find_obsolete_files() {
     const bool dead = classified.classification.verdict == Verdict::dead;
     if (dead && batch > analysis_.witnessed) may_be_needed[classified.segment] = true;
   }
-  for (std::size_t s = 0; s < scans_.size(); ++s) {
-    if (!has_retained_batch[s]) {
-      (may_be_needed[s] ? superseded_segments_ : useless_).push_back(scans_[s].header.segment);
+  for (std::size_t segment_index = 0; segment_index < scans_.size(); ++segment_index) {
+    if (!has_retained_batch[segment_index]) {
+      (may_be_needed[segment_index] ? superseded_segments_ : obsolete_segments_)
+          .push_back(scans_[segment_index].header.segment);
     }
   }
-  for (const u64 segment : unlisted_segments_) stale_.push_back({FileKind::segment, segment});
+  for (const u64 segment : unlisted_segments_)
+    unreferenced_files_.push_back({FileKind::segment, segment});
   for (const FoundFile& found : files_) {
     const bool manifest = found.file.kind == FileKind::manifest;
-    if (manifest && found.file.number != meta_.manifest) stale_.push_back(found.file);
-    if (found.file.kind == FileKind::manifest_new) stale_.push_back(found.file);
+    if (manifest && found.file.number != meta_.manifest) unreferenced_files_.push_back(found.file);
+    if (found.file.kind == FileKind::manifest_new) unreferenced_files_.push_back(found.file);
   }
 }
 
@@ -159,8 +161,8 @@ std::vector<FoundFile> Recovery::unlisted_snapshot_files() const {
   std::vector<FoundFile> unlisted;
   for (const FoundFile& found : files_) {
     const bool listed = found.file.kind == FileKind::merged
-                            ? is_in_segment(manifest_.merged, found.file)
-                            : is_in_segment(manifest_.hints, found.file);
+                            ? lists_file(manifest_.merged, found.file)
+                            : lists_file(manifest_.hints, found.file);
     const bool is_snapshot_file =
         found.file.kind == FileKind::merged || found.file.kind == FileKind::hint;
     if (is_snapshot_file && !listed) unlisted.push_back(found);

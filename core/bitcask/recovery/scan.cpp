@@ -146,7 +146,7 @@ void SegmentScanner::add_batch(u64 offset, const BatchHeader& header, u64 head_o
   const Bytes batch = bytes_at(offset, header.blocks * kBlockBytes);
   const Bytes sector = sector_at(head_offset);
   SegmentRegion region{.offset = offset, .bytes = batch.size(), .head = head, .header = header};
-  region.extend_hash_chain = extend_hash_chain(header.chain, sector);
+  region.next_hash_chain = extend_hash_chain(header.chain, sector);
   region.first_entry_row = out.entries.size();
   region.first_derived_row = out.derived.size();
   switch (verify_body(header, batch, sector, seed_)) {

@@ -21,7 +21,7 @@ struct SegmentRegion {
   BatchHeaderState head = BatchHeaderState::blank;
   RegionBody body = RegionBody::empty;
   BatchHeader header{};             // valid if `has_header()`
-  u64 extend_hash_chain = 0;        // hash chain value expected in the next batch's header
+  u64 next_hash_chain = 0;          // hash chain value expected in the next batch's header
   std::size_t first_entry_row = 0;  // index into `SegmentScan::entries`, if the body is intact
   std::size_t first_derived_row = 0;
 

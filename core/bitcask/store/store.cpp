@@ -174,7 +174,7 @@ SegmentHeader Store::next_segment_header(u64 bytes) const {
   const u64 segment = rotation_.next_segment();
   return SegmentHeader{.identity = {.cluster = options_.cluster, .node = options_.node},
                        .segment = segment,
-                       .incarnation = meta_.wanted().incarnation,
+                       .incarnation = meta_.latest().incarnation,
                        .bytes = bytes,
                        .salt = mix64(options_.entropy ^ mix64(segment))};
 }
@@ -240,7 +240,7 @@ void Store::make_segment(u64 preferred_bytes, u64 body_bytes, u64 base_index,
   const u64 bytes =
       std::max(std::min(preferred_bytes, segment_size_limits_.max_segment_bytes), needed_bytes);
   rotation_.set_headroom(state_ == StoreState::ready ? segment_size_limits_.headroom : 0);
-  rotation_.make(next_segment_header(bytes), base_index, missing_meta_files_mask, out);
+  rotation_.create_segment(next_segment_header(bytes), base_index, missing_meta_files_mask, out);
   rotation_.set_fallback_size(std::max(segment_size_limits_.min_segment_bytes, needed_bytes));
 }
 
@@ -276,7 +276,7 @@ void Store::write_recovery_batch(Output out) {
 // ---- Writing -----------------------------------------------------------------------------------
 
 BatchContext Store::batch_context(LogIndex commit) const {
-  return {.term = meta_.wanted().term, .vote = meta_.wanted().vote, .commit = commit};
+  return {.term = meta_.latest().term, .vote = meta_.latest().vote, .commit = commit};
 }
 
 void Store::record_entry_locations() {
@@ -295,8 +295,8 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   if (state_ != StoreState::ready) return;
   meta_.flush(out);
   if (installing_) return;  // The install discards all segments.
-  if (options_.segment_per_entry && !writer_.flying() && writer_.in_flight_batch().count != 0 &&
-      writer_.position() != kSegmentHeaderBytes) {
+  if (options_.segment_per_entry && !writer_.has_batch_in_flight() &&
+      writer_.in_flight_batch().count != 0 && writer_.position() != kSegmentHeaderBytes) {
     writer_.seal();
     static_cast<void>(ensure_segment_space(out));
   }
@@ -319,7 +319,7 @@ void Store::maybe_write_batch(LogIndex commit, Output out) {
       batch_buffer.has_derived_records() &&
       (derived_flush_requested_ ||
        batch_buffer.buffered_derived_bytes() >= derived_flush_threshold);
-  if (writer_.flying() || !(batch_buffer.must_write() || must_flush_derived)) return;
+  if (writer_.has_batch_in_flight() || !(batch_buffer.must_write() || must_flush_derived)) return;
   if (!ensure_segment_space(out)) return;
   writer_.write(batch_context(std::min(commit, durable_index_)), out);
   record_entry_locations();
@@ -349,7 +349,8 @@ void Store::make_next_segment(Output out) {
 // Writes a sync marker once the log is idle, so that later corruption of the last batch is not
 // mistaken for a torn write. If the segment is full, the marker goes into the next one.
 void Store::maybe_write_sync_marker(Instant now, LogIndex commit, Output out) {
-  if (writer_.flying() || writer_.batch_buffer().must_write() || !writer_.needs_sync_marker()) {
+  if (writer_.has_batch_in_flight() || writer_.batch_buffer().must_write() ||
+      !writer_.needs_sync_marker()) {
     sync_marker_due_at_.reset();
     return;
   }
@@ -376,7 +377,7 @@ Instant Store::deadline() const {
 u64 Store::append(LogIndex index, Term term, u8 kind, WallTime time, Bytes payload) {
   SNOWFLK_ASSERT(state_ == StoreState::ready);
   SNOWFLK_ASSERT(index == last_index().next());
-  SNOWFLK_ASSERT(term <= meta_.wanted().term);
+  SNOWFLK_ASSERT(term <= meta_.latest().term);
   SNOWFLK_ASSERT(kind != 0);
   SNOWFLK_ASSERT(payload.size() <= kBatchBytesMax);
   const EntryRow row{.term = term,
@@ -415,7 +416,7 @@ void Store::set_has_ids() {
 
 void Store::require_format(u16 format) {
   SNOWFLK_ASSERT(state_ == StoreState::ready);
-  if (format <= meta_.wanted().format) return;
+  if (format <= meta_.latest().format) return;
   ticket_ += 1;
   meta_.set_format(format, ticket_);
 }

@@ -60,13 +60,13 @@ SNOWFLK_ENUM(StoreState,
 
 /// The manifest changes that commit a snapshot (core/bitcask/compaction/snapshots.hpp).
 struct SnapshotEdit {
-  LogIndex index;                           // last entry included in the snapshot
-  std::vector<ManifestFile> hints;          // hint files to append to the chain
-  bool replaces_hints = false;              // full snapshot: all earlier hints are obsolete
-  std::vector<ManifestFile> merged;         // merged files to add
-  std::vector<u64> obsolete_inputs;         // obsolete data files, numbered as for data_file()
-  LogIndex needed{UINT64_MAX};              // retain the log entries after this index
-  std::size_t sealed_segments_to_keep = 0;  // retain at least this many sealed segments
+  LogIndex index;                             // last entry included in the snapshot
+  std::vector<ManifestFile> hints;            // hint files to append to the chain
+  bool replaces_hints = false;                // full snapshot: all earlier hints are obsolete
+  std::vector<ManifestFile> merged;           // merged files to add
+  std::vector<u64> obsolete_inputs;           // obsolete data files, numbered as for data_file()
+  LogIndex retain_entries_after{UINT64_MAX};  // retain the log entries after this index
+  std::size_t sealed_segments_to_keep = 0;    // retain at least this many sealed segments
   KeyCount key_count{};
   bool drops_last_hint = false;  // The previous snapshot's state-only hint is obsolete.
 };
@@ -318,7 +318,7 @@ class Store {
   /// Enters `refusing` because all data is suspect, as after divergence. `message` becomes
   /// reason().
   void mark_all_data_suspect(std::string_view rule, std::string message);
-  /// Enters `refusing` because the data is about to be dropped (data_drop.hpp).
+  /// Enters `refusing` because the data is about to be dropped (data_discarder.hpp).
   void mark_data_dropped();
   /// Emits an event for a corrupt record, but keeps running. Ignores consecutive duplicates.
   void report_corrupt_record(const RecordLocation& location, Output out);

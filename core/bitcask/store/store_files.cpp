@@ -30,7 +30,7 @@ const SegmentStart* log_start_after_compaction(const std::vector<SegmentStart>& 
 void Store::edit(const SnapshotEdit& snapshot, Output out) {
   SNOWFLK_ASSERT(can_edit_manifest());
   SNOWFLK_ASSERT(snapshot.index <= durable_index_);
-  const LogIndex snapshot_index = std::min(snapshot.index, snapshot.needed);
+  const LogIndex snapshot_index = std::min(snapshot.index, snapshot.retain_entries_after);
   const SegmentStart* const start =
       log_start_after_compaction(segment_starts_, snapshot_index, snapshot.sealed_segments_to_keep);
   rotation_.edit(
@@ -41,8 +41,9 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
                               .sequence = writer_.durable_batch()};
         if (start != nullptr && start->start.last_index >= manifest.start.last_index) {
           manifest.start = start->start;
-          for (ManifestSegment& row : manifest.segments) {
-            row.compacted = row.compacted || row.segment < start->segment;
+          for (ManifestSegment& listed_segment : manifest.segments) {
+            listed_segment.compacted =
+                listed_segment.compacted || listed_segment.segment < start->segment;
           }
         }
         if (snapshot.replaces_hints) {
@@ -61,10 +62,12 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
           std::erase_if(manifest.merged, [&](const ManifestFile& merged) {
             return file.kind == FileKind::merged && merged.number == file.number;
           });
-          for (ManifestSegment& row : manifest.segments) {
-            const bool matches = file.kind == FileKind::segment && row.segment == file.number;
-            SNOWFLK_ASSERT(!matches || row.compacted);
-            row.is_obsolete_segment = row.is_obsolete_segment || matches;
+          for (ManifestSegment& listed_segment : manifest.segments) {
+            const bool is_obsolete_input =
+                file.kind == FileKind::segment && listed_segment.segment == file.number;
+            SNOWFLK_ASSERT(!is_obsolete_input || listed_segment.compacted);
+            listed_segment.is_obsolete_segment =
+                listed_segment.is_obsolete_segment || is_obsolete_input;
           }
           if (file.kind == FileKind::merged) rotation_.schedule_file_removal(file);
           recently_merged_files_.push_back(number);
@@ -88,7 +91,8 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
         for (const ManifestFile& file : manifest.merged) {
           rotation_.schedule_file_removal({FileKind::merged, file.number});
         }
-        for (ManifestSegment& row : manifest.segments) row.is_obsolete_segment = true;
+        for (ManifestSegment& listed_segment : manifest.segments)
+          listed_segment.is_obsolete_segment = true;
         manifest.key_count = snapshot.key_count;
         manifest.snapshot = snapshot.index;
         manifest.start = {.last_index = snapshot.index};
@@ -104,8 +108,9 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
 
 void Store::pin_files() {
   std::vector<FileId> files;
-  for (const ManifestSegment& row : durable_manifest_.segments) {
-    if (!row.is_obsolete_segment) files.push_back({FileKind::segment, row.segment});
+  for (const ManifestSegment& listed_segment : durable_manifest_.segments) {
+    if (!listed_segment.is_obsolete_segment)
+      files.push_back({FileKind::segment, listed_segment.segment});
   }
   for (const ManifestFile& file : durable_manifest_.merged) {
     files.push_back({FileKind::merged, file.number});
@@ -119,20 +124,21 @@ void Store::pin_files() {
 
 u64 Store::sealed_segment_bytes(std::size_t count) const {
   u64 bytes = 0;
-  const auto& rows = manifest().segments;
+  const auto& listed_segments = manifest().segments;
   for (const SegmentStart& start : std::span{segment_starts_}.last(count + 1).first(count)) {
-    const auto row = std::ranges::lower_bound(rows, start.segment, {}, &ManifestSegment::segment);
-    if (row != rows.end()) bytes += row->bytes;
+    const auto listed_segment =
+        std::ranges::lower_bound(listed_segments, start.segment, {}, &ManifestSegment::segment);
+    if (listed_segment != listed_segments.end()) bytes += listed_segment->bytes;
   }
   return bytes;
 }
 
 u64 Store::stored_bytes() const {
   u64 bytes = 0;
-  for (const ManifestSegment& row : manifest().segments) {
-    if (!row.is_obsolete_segment &&
-        (damage_scan_result_ || row.segment < writer_.segment().segment)) {
-      bytes += row.bytes;
+  for (const ManifestSegment& listed_segment : manifest().segments) {
+    if (!listed_segment.is_obsolete_segment &&
+        (damage_scan_result_ || listed_segment.segment < writer_.segment().segment)) {
+      bytes += listed_segment.bytes;
     }
   }
   for (const ManifestFile& file : manifest().merged) bytes += file.bytes;
@@ -141,8 +147,8 @@ u64 Store::stored_bytes() const {
 }
 
 bool Store::is_quiescent() const {
-  return can_edit_manifest() && !writer_.flying() && !writer_.batch_buffer().must_write() &&
-         meta_.is_quiescent();
+  return can_edit_manifest() && !writer_.has_batch_in_flight() &&
+         !writer_.batch_buffer().must_write() && meta_.is_quiescent();
 }
 
 std::size_t Store::compactable_segments(LogIndex snapshot_index,
@@ -162,8 +168,8 @@ void Store::on_manifest_edit_durable() {
   entries_.compact(durable_manifest_.start.last_index);
   // Compare segment numbers, not indexes: an empty segment has the same start as the next one.
   u64 compacted = 0;
-  for (const ManifestSegment& row : durable_manifest_.segments) {
-    if (row.compacted) compacted = row.segment;
+  for (const ManifestSegment& listed_segment : durable_manifest_.segments) {
+    if (listed_segment.compacted) compacted = listed_segment.segment;
   }
   std::erase_if(segment_starts_,
                 [&](const SegmentStart& start) { return start.segment <= compacted; });

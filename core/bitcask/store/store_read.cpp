@@ -12,8 +12,10 @@ namespace {
 /// Whether the segment's file ends at or before `offset`. Recovery checks the size of all other
 /// files, but does not read the headers of compacted segments.
 bool segment_ends_by(const Manifest& manifest, u64 segment, u64 offset) {
-  const auto row = std::ranges::find(manifest.segments, segment, &ManifestSegment::segment);
-  return row != manifest.segments.end() && !row->is_obsolete_segment && row->bytes <= offset;
+  const auto listed_segment =
+      std::ranges::find(manifest.segments, segment, &ManifestSegment::segment);
+  return listed_segment != manifest.segments.end() && !listed_segment->is_obsolete_segment &&
+         listed_segment->bytes <= offset;
 }
 
 }  // namespace
@@ -162,11 +164,11 @@ void Store::check_invariants() const {
   SNOWFLK_ASSERT(durable_index_ <= entries_.last_index());
   SNOWFLK_ASSERT(writer_.position() <= writer_.segment().bytes);
   SNOWFLK_ASSERT(meta_.durable().generation > 0);
-  SNOWFLK_ASSERT(meta_.durable().term <= meta_.wanted().term);
+  SNOWFLK_ASSERT(meta_.durable().term <= meta_.latest().term);
   SNOWFLK_ASSERT(writer_.segment().incarnation == meta_.durable().incarnation);
   const BatchBuffer& batch_buffer = writer_.batch_buffer();
   // With nothing buffered and nothing in flight, the whole log must be durable.
-  if (!writer_.flying() && !batch_buffer.must_write()) {
+  if (!writer_.has_batch_in_flight() && !batch_buffer.must_write()) {
     SNOWFLK_ASSERT(durable_index_ == entries_.last_index());
   }
 }

@@ -69,13 +69,13 @@ std::vector<ImageFile> make_image(const StoreOptions& options, const ImageLog& l
   SNOWFLK_ASSERT(log.commit.value <= log.entries.size());
   StoreOptions bootstrap_options = options;
   bootstrap_options.bootstrap = true;
-  DiskImageBuilder maker(bootstrap_options);
-  maker.set_hard_state(log.term, log.vote);
+  DiskImageBuilder builder(bootstrap_options);
+  builder.set_hard_state(log.term, log.vote);
   for (std::size_t i = 0; i < log.entries.size(); ++i) {
-    maker.append(LogIndex{i + 1}, log.entries[i]);
+    builder.append(LogIndex{i + 1}, log.entries[i]);
   }
-  maker.close(log.commit);
-  return maker.files();
+  builder.close(log.commit);
+  return builder.files();
 }
 
 }  // namespace snowflk::bitcask

@@ -15,6 +15,6 @@ static_assert(wire::kEntryBytesMax <= bitcask::kBatchBytesMax);
 
 /// How long a node delays log compaction in case a corrupt peer asks for copies of old entries, as
 /// a multiple of the maximum election timeout.
-inline constexpr i64 kRepairWaitTimeouts = 4;
+inline constexpr i64 kRepairWaitElectionTimeouts = 4;
 
 }  // namespace snowflk::limits

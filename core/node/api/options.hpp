@@ -93,7 +93,7 @@ constexpr bool supports_directory_ids(const Options& options) {
 /// Whether the protocol version supports replica consistency checks and detects rolled-back data
 /// directories.
 constexpr bool supports_consistency_checks(const Options& options) {
-  return options.version >= wire::CompareRequest::kSince;
+  return options.version >= wire::CompareRequest::kMinProtocolVersion;
 }
 
 /// Whether the protocol version verifies that members are reachable before a membership change or a

@@ -59,7 +59,7 @@ ComparisonResult evaluate_hashes(std::span<const u64> hashes, const raft::Config
 Comparison::Comparison(const Options& options)
     : members_(options.voters),
       self_(options.self),
-      base_delay_(options.election_timeout_max),
+      round_delay_unit_(options.election_timeout_max),
       keys_per_slice_(options.bounds.slice_keys),
       timeouts_per_round_(static_cast<i64>(options.bounds.timeouts_per_comparison)) {}
 
@@ -74,7 +74,7 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
     return remapped;
   };
   suspect_members_ = remap_mask(suspect_members_);
-  swept_suspects_ = remap_mask(swept_suspects_);
+  suspects_being_rechecked_ = remap_mask(suspects_being_rechecked_);
   members_ = members;
   config_index_ = index;
   round_log_index_ = {};
@@ -87,7 +87,8 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
 }
 
 Duration Comparison::scaled_delay(i64 timeouts) const {
-  return base_delay_ * (timeouts * static_cast<i64>(1 + hash_.bytes() / kHashedBytesPerDelayUnit));
+  return round_delay_unit_ *
+         (timeouts * static_cast<i64>(1 + hash_.bytes() / kHashedBytesPerDelayUnit));
 }
 
 // ---- The leader --------------------------------------------------------------------------------
@@ -105,7 +106,8 @@ std::optional<wire::CompareRequest> Comparison::maybe_start_round(Instant now, T
   if (round_log_index_ != LogIndex{} || now < round_deadline_) return std::nullopt;
   round_log_index_ = last_index;
   KeySlice slice = KeySlice::around(
-      has_unresolved_divergence() ? divergence_sweep_.position() : cursor_, keys, keys_per_slice_);
+      has_unresolved_divergence() ? divergence_sweep_.position() : next_slice_position_, keys,
+      keys_per_slice_);
   // Skip slices that would take too long to hash, unless a mismatch requires checking every key.
   while (!has_unresolved_divergence() && suspect_members_ == 0 && slice.is_oversized(keys)) {
     slice = KeySlice::around(static_cast<u32>(slice.end()), keys, keys_per_slice_);
@@ -236,21 +238,21 @@ void Comparison::advance_sweep(KeySlice slice, const ComparisonResult& round_res
   if (round_result.agreement != Agreement::all) {
     for (const NodeId member : round_result.differing) suspect_members_ |= bit_of(member);
     suspect_sweep_.begin(slice);
-    swept_suspects_ = suspect_members_;
+    suspects_being_rechecked_ = suspect_members_;
   } else if (responding_suspects != 0 && slice.has(suspect_sweep_.position())) {
-    if ((swept_suspects_ & responding_suspects) == 0) {
+    if ((suspects_being_rechecked_ & responding_suspects) == 0) {
       // None of the members being rechecked replied, but other diverged members did. Start over
       // for those.
       suspect_sweep_.begin(slice);
-      swept_suspects_ = responding_suspects;
+      suspects_being_rechecked_ = responding_suspects;
     }
-    swept_suspects_ &= responding_suspects;
+    suspects_being_rechecked_ &= responding_suspects;
     suspect_sweep_.advance_past(slice);
-    if (suspect_sweep_.is_done()) suspect_members_ &= ~std::exchange(swept_suspects_, 0);
+    if (suspect_sweep_.is_done()) suspect_members_ &= ~std::exchange(suspects_being_rechecked_, 0);
   }
-  cursor_ = (suspect_members_ & answered) != 0 ? suspect_sweep_.position()
-                                               : static_cast<u32>(slice.end());
-  SNOWFLK_ASSERT((swept_suspects_ & ~suspect_members_) == 0);  // Only suspects are swept.
+  next_slice_position_ = (suspect_members_ & answered) != 0 ? suspect_sweep_.position()
+                                                            : static_cast<u32>(slice.end());
+  SNOWFLK_ASSERT((suspects_being_rechecked_ & ~suspect_members_) == 0);  // Only suspects are swept.
 }
 
 bool Comparison::track_divergence(KeySlice slice, const ComparisonResult& round_result,

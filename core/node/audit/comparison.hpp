@@ -152,7 +152,7 @@ class Comparison {
   raft::Configuration members_;
   LogIndex config_index_;  // log index of `members_`
   NodeId self_;
-  Duration base_delay_;
+  Duration round_delay_unit_;
   u64 keys_per_slice_;
   i64 timeouts_per_round_;  // time between rounds, in maximum election timeouts
 
@@ -167,21 +167,24 @@ class Comparison {
 
   HashRequest hash_request_;
   StateHash hash_;
-  u64 cursor_ = 0;  // key space position of the next round, unless a divergence is unresolved
+  u64 next_slice_position_ =
+      0;  // key space position of the next round, unless a divergence is unresolved
   // Bit mask of the members that diverged and have not matched on all keys since.
   u32 suspect_members_ = 0;
-  u32 swept_suspects_ = 0;   // the suspects that have replied in every round of the current sweep
-  Sweep suspect_sweep_;      // keys on which `suspect_members_` must still match
+  u32 suspects_being_rechecked_ =
+      0;  // the suspects that have replied in every round of the current sweep
+  KeySpaceSweep suspect_sweep_;  // keys on which `suspect_members_` must still match
   u32 divergent_slice_ = 0;  // `KeySlice::midpoint()` of the slice with the unresolved divergence
-  Sweep divergence_sweep_;   // keys that a majority must still confirm to resolve the divergence
+  KeySpaceSweep
+      divergence_sweep_;  // keys that a majority must still confirm to resolve the divergence
   ComparisonResult result_;
   LogIndex last_agreed_index_;
-  SNOWFLK_STATE(members_, config_index_, self_, base_delay_,
+  SNOWFLK_STATE(members_, config_index_, self_, round_delay_unit_,
                 SNOWFLK_NOT_STATE(keys_per_slice_, timeouts_per_round_), term_, round_deadline_,
                 round_log_index_, round_slice_code_, awaited_members_, unresponsive_members_,
-                early_round_requested_, collected_hashes_, hash_request_, hash_, cursor_,
-                suspect_members_, swept_suspects_, suspect_sweep_, divergent_slice_,
-                divergence_sweep_, result_, last_agreed_index_);
+                early_round_requested_, collected_hashes_, hash_request_, hash_,
+                next_slice_position_, suspect_members_, suspects_being_rechecked_, suspect_sweep_,
+                divergent_slice_, divergence_sweep_, result_, last_agreed_index_);
 };
 
 }  // namespace snowflk::node

@@ -63,12 +63,12 @@ u32 KeySlice::midpoint() const {
   return static_cast<u32>(begin() | std::max<u64>((end() - begin()) / 2, 1));
 }
 
-void Sweep::begin(KeySlice slice) {
+void KeySpaceSweep::begin(KeySlice slice) {
   position_ = static_cast<u32>(slice.begin());
   positions_left_ = u64{1} << kPositionBits;
 }
 
-void Sweep::advance_past(KeySlice slice) {
+void KeySpaceSweep::advance_past(KeySlice slice) {
   SNOWFLK_ASSERT(slice.has(position_));
   positions_left_ -= std::min(positions_left_, slice.end() - position_);
   position_ = static_cast<u32>(slice.end());

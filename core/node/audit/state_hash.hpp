@@ -23,7 +23,7 @@ struct KeySlice {
   u64 code = 0;
 
   /// Returns the slice containing `position` that holds about `target_keys` out of `keys` keys.
-  static KeySlice around(u64 position, u64 keys, u64 target_keys = kShippedBounds.slice_keys);
+  static KeySlice around(u64 position, u64 keys, u64 target_keys = kProductionBounds.slice_keys);
   /// Like the other overload, but narrows the slice if adversarial keys make it too large.
   static KeySlice around(u64 position, const bitcask::Keydir& keys, u64 target_keys);
   /// Reconstructs a slice from the result of midpoint().
@@ -41,7 +41,7 @@ struct KeySlice {
 };
 
 /// One pass over the whole key space, slice by slice, wrapping around at the end.
-class Sweep {
+class KeySpaceSweep {
  public:
   /// Restarts the pass at `slice`.
   void begin(KeySlice slice);

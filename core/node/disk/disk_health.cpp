@@ -68,10 +68,10 @@ void DiskHealth::on_no_space(const Context& context) {
 
 // ---- In each step ------------------------------------------------------------------------------
 
-bool DiskHealth::poll_free_space(const Context& context, bool in_use) {
-  SNOWFLK_ASSERT(!in_use || is_full());
+bool DiskHealth::poll_free_space(const Context& context, bool reserve_is_needed) {
+  SNOWFLK_ASSERT(!reserve_is_needed || is_full());
   if (!context.options.reserves) return false;
-  const bool still_full = !in_use && reserve_.make_progress(context.now, context.out());
+  const bool still_full = !reserve_is_needed && reserve_.make_progress(context.now, context.out());
   if (is_full() != disk_full_state_.has_value()) {
     context.emit(DiskFullChanged{.full = is_full()});
     disk_full_state_.reset();

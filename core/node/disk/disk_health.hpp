@@ -51,9 +51,9 @@ class DiskHealth {
 
   // ---- In each step --------------------------------------------------------------------------
 
-  /// Tries to reallocate the reserve unless it is `in_use`, and tells peers whether the disk is
-  /// full. Returns true if the caller should start a merge to free space.
-  [[nodiscard]] bool poll_free_space(const Context& context, bool in_use);
+  /// Tries to reallocate the reserve unless it is `reserve_is_needed`, and tells peers whether the
+  /// disk is full. Returns true if the caller should start a merge to free space.
+  [[nodiscard]] bool poll_free_space(const Context& context, bool reserve_is_needed);
   /// Tries to reallocate the reserve. Used outside the running phase.
   void reallocate_reserve(const Context& context) {
     reserve_.make_progress(context.now, context.out());

@@ -106,8 +106,8 @@ void Membership::on_applied(const Context& context, LogIndex index, Term term) {
 std::vector<NodeId> Membership::repair_peers() const {
   std::vector<NodeId> repair_peers;
   if (directories_.is_removed()) return repair_peers;  // A removed node requests no repairs.
-  for (const bitcask::KnownDirectory& row : directories_.table().rows) {
-    repair_peers.push_back(row.member);
+  for (const bitcask::KnownDirectory& known_directory : directories_.table().known_directories) {
+    repair_peers.push_back(known_directory.member);
   }
   if (config_index_ > directories_.as_of()) repair_peers = members_.ids();
   std::erase(repair_peers, self_);

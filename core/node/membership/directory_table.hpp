@@ -15,7 +15,7 @@ namespace snowflk::node {
 struct DirectoryTable {
   LogIndex as_of{};   // index of the last membership change or directory replacement
   Term as_of_term{};  // that entry's term, or 0 if the membership has never changed
-  std::vector<bitcask::KnownDirectory> rows{};  // sorted by node id
+  std::vector<bitcask::KnownDirectory> known_directories{};  // sorted by node id
 
   /// Builds the table for a cluster that still has its initial members. `ids` holds one u64 per
   /// member. Returns nullopt if its size does not match.
@@ -29,7 +29,7 @@ struct DirectoryTable {
   [[nodiscard]] const bitcask::KnownDirectory* find(NodeId member) const;
   /// Returns the directory id of `member`, or 0 if unknown.
   [[nodiscard]] u64 id_of(NodeId member) const;
-  SNOWFLK_STATE(as_of, as_of_term, rows);
+  SNOWFLK_STATE(as_of, as_of_term, known_directories);
   friend bool operator==(const DirectoryTable&, const DirectoryTable&) = default;
 };
 

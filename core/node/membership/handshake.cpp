@@ -40,12 +40,12 @@ void Membership::send_handshake(const Context& context, NodeId to) {
   }
   const Term term = context.raft ? context.term() : Term{};
   const bool asks = directories_.announced_id_of(to) == 0;
-  if (context.options.version >= wire::Directories::kSince) {
+  if (context.options.version >= wire::Directories::kMinProtocolVersion) {
     wire::Directories peer_message = directories_.directories(term, handshake_buffer_);
     peer_message.damaged = damaged;
     peer_message.asks = asks;
     context.send(to, peer_message);
-    if (!asks && versions_.of(to) >= wire::Directories::kSince) return;
+    if (!asks && versions_.of(to) >= wire::Directories::kMinProtocolVersion) return;
   }
   // Older versions would mistake a corrupt node's term for the current term.
   if (damaged) return;
@@ -86,7 +86,7 @@ std::optional<PeerHandshake> Membership::decode_handshake(const Context& context
   }
   const auto* peer_message = std::get_if<wire::Introduction>(&frame.body);
   const bool sends_both_formats =
-      std::min(frame.minor, context.options.version) >= wire::Directories::kSince;
+      std::min(frame.minor, context.options.version) >= wire::Directories::kMinProtocolVersion;
   if (peer_message == nullptr || sends_both_formats) return std::nullopt;
   return PeerHandshake::of(frame.from, *peer_message, initial_members_.ids());
 }
@@ -131,7 +131,8 @@ bool Membership::awaits_handshake(const Context& context, const wire::Frame& fra
   if (!context.options.always_sends_handshake || directories_.announced_id_of(frame.from) != 0) {
     return false;
   }
-  if (std::min(frame.minor, context.options.version) < wire::Directories::kSince) return false;
+  if (std::min(frame.minor, context.options.version) < wire::Directories::kMinProtocolVersion)
+    return false;
   if (std::holds_alternative<wire::Forward>(frame.body) ||
       std::holds_alternative<wire::ForwardReply>(frame.body) ||
       std::holds_alternative<wire::Introduction>(frame.body)) {
@@ -153,7 +154,7 @@ void Membership::probe_for_rollback(const Context& context, NodeId from,
   if (reply.success || reply.term != term || !context.is_leader()) return;
   if (!members_.has(from)) return;
   if (!supports_consistency_checks(context.options) ||
-      versions_.of(from) < wire::LastAcknowledged::kSince) {
+      versions_.of(from) < wire::LastAcknowledged::kMinProtocolVersion) {
     return;
   }
   const LogIndex match = context.raft->progress(from).match_index;

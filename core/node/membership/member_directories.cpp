@@ -12,7 +12,7 @@ MemberDirectories::MemberDirectories(bitcask::Identity self, const std::vector<N
                                      bool joins)
     : identity_(self), initial_members_(founders), joins_existing_cluster_(joins) {
   for (const NodeId initial_member : founders) {
-    durable_state_.table.rows.push_back({.member = initial_member});
+    durable_state_.table.known_directories.push_back({.member = initial_member});
   }
   latest_state_ = state_being_written_ = durable_state_;
 }
@@ -23,8 +23,10 @@ bool MemberDirectories::is_initial_member(NodeId node) const {
 
 /// No effect if `member` is not in the table.
 void MemberDirectories::set_id(NodeId member, u64 id) {
-  const auto row = std::ranges::find(latest_state_.table.rows, member, &KnownDirectory::member);
-  if (row != latest_state_.table.rows.end()) *row = {.member = member, .id = id};
+  const auto known_directory =
+      std::ranges::find(latest_state_.table.known_directories, member, &KnownDirectory::member);
+  if (known_directory != latest_state_.table.known_directories.end())
+    *known_directory = {.member = member, .id = id};
 }
 
 void MemberDirectories::set_own_id(u64 id) {
@@ -44,7 +46,7 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
     } else if (found->founders == initial_members_) {
       joins_existing_cluster_ = true;
       set_own_id(found->ids.front());
-      if (!found->members.empty()) latest_state_.table.rows = found->members;
+      if (!found->members.empty()) latest_state_.table.known_directories = found->members;
     }
   }
   if (latest_state_.own == 0) {
@@ -88,10 +90,11 @@ std::optional<bitcask::DirectoryIds> MemberDirectories::begin_persist() {
   if (table.has_membership_changed() || (joins_existing_cluster_ && !latest_state_.begun)) {
     ids.ids = {latest_state_.own};
     ids.founders = initial_members_;
-    if (table.has_membership_changed()) ids.members = table.rows;
+    if (table.has_membership_changed()) ids.members = table.known_directories;
     return ids;
   }
-  for (const KnownDirectory& row : table.rows) ids.ids.push_back(row.id);
+  for (const KnownDirectory& known_directory : table.known_directories)
+    ids.ids.push_back(known_directory.id);
   return ids;
 }
 
@@ -112,7 +115,8 @@ void MemberDirectories::mark_directory_ids_lost() {
 }
 
 void MemberDirectories::discard_own_id(u64 entropy) {
-  for (KnownDirectory& row : latest_state_.table.rows) row = {.member = row.member};
+  for (KnownDirectory& known_directory : latest_state_.table.known_directories)
+    known_directory = {.member = known_directory.member};
   set_own_id(bitcask::directory_id(entropy));
   latest_state_.begun = latest_state_.early = false;
   latest_state_.had_log_before_id = true;
@@ -135,8 +139,8 @@ void MemberDirectories::apply_configuration(const raft::Configuration& members, 
   DirectoryTable next{.as_of = index, .as_of_term = term};
   for (const raft::Member& member : members.members()) {
     const KnownDirectory* recorded = latest_state_.table.find(member.id);
-    next.rows.push_back(recorded != nullptr ? *recorded
-                                            : KnownDirectory{member.id, member.directory, true});
+    next.known_directories.push_back(
+        recorded != nullptr ? *recorded : KnownDirectory{member.id, member.directory, true});
   }
   latest_state_.table = std::move(next);
 }
@@ -219,8 +223,8 @@ std::vector<NodeId> MemberDirectories::missing() const {
   std::vector<NodeId> missing;
   for (const NodeId initial_member : initial_members_) {
     const PeerHandshake* handshake = handshake_of(initial_member);
-    const bool has_confirmed =
-        handshake != nullptr && handshake->table.rows == durable_state_.table.rows;
+    const bool has_confirmed = handshake != nullptr && handshake->table.known_directories ==
+                                                           durable_state_.table.known_directories;
     if (initial_member != identity_.node && !has_confirmed) missing.push_back(initial_member);
   }
   return missing;
@@ -238,7 +242,7 @@ bool MemberDirectories::awaits_admission(NodeId member) const {
 
 wire::Directories MemberDirectories::directories(Term term, std::vector<std::byte>& scratch) const {
   scratch.clear();
-  bitcask::encode_known_directories(durable_state_.table.rows, scratch);
+  bitcask::encode_known_directories(durable_state_.table.known_directories, scratch);
   return {.term = term,
           .as_of = durable_state_.table.as_of,
           .as_of_term = durable_state_.table.as_of_term,
@@ -269,21 +273,21 @@ bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {
       std::ranges::lower_bound(peer_handshakes_, peer_handshake.from, {}, &PeerHandshake::from),
       peer_handshake);
   if (peer_handshake.own == 0) return false;
-  const KnownDirectory* own_row = peer_handshake.table.find(identity_.node);
+  const KnownDirectory* own_record = peer_handshake.table.find(identity_.node);
   if (latest_state_.begun) {
     if (latest_state_.table.id_of(peer_handshake.from) == 0 && peer_handshake.early) {
       set_id(peer_handshake.from, peer_handshake.own);
     }
     const bool has_newer_table = peer_handshake.begun && peer_handshake.restored == restored() &&
                                  peer_handshake.table.as_of > as_of();
-    if (has_newer_table && peer_handshake.table.has_membership_changed() && own_row == nullptr) {
+    if (has_newer_table && peer_handshake.table.has_membership_changed() && own_record == nullptr) {
       latest_state_.table = peer_handshake.table;
     }
     return !peer_handshake.begun;
   }
   if (!peer_handshake.begun) {
     on_bootstrap_handshake(peer_handshake);
-  } else if (own_row != nullptr && own_row->id == own() && !peer_handshake.damaged) {
+  } else if (own_record != nullptr && own_record->id == own() && !peer_handshake.damaged) {
     latest_state_.table = peer_handshake.table;
     latest_state_.restored = peer_handshake.restored;
     latest_state_.begun = true;
@@ -297,7 +301,7 @@ bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {
     // The sender may be a removed node whose term is older than its table, hence the maximum.
     const Term term = std::max(peer_handshake.term, peer_handshake.table.as_of_term);
     if (as_of() != LogIndex{}) {
-      latest_state_.lost_votes_up_to_term = own_row->is_first ? term : term.next();
+      latest_state_.lost_votes_up_to_term = own_record->is_first ? term : term.next();
     }
   }
   return false;
@@ -322,9 +326,10 @@ void MemberDirectories::forget(NodeId member) {
 
 /// Completes bootstrap once every initial member has confirmed the ids that are durable here.
 void MemberDirectories::bootstrap_if_all_agree() {
-  const auto& rows = durable_state_.table.rows;
-  if (joins_existing_cluster_ || latest_state_.table.rows != rows) return;
-  if (std::ranges::find(rows, 0U, &KnownDirectory::id) != rows.end()) return;
+  const auto& known_directories = durable_state_.table.known_directories;
+  if (joins_existing_cluster_ || latest_state_.table.known_directories != known_directories) return;
+  if (std::ranges::find(known_directories, 0U, &KnownDirectory::id) != known_directories.end())
+    return;
   if (missing().empty()) latest_state_.begun = true;
 }
 

@@ -158,8 +158,8 @@ class Membership {
   TypeVersions type_versions_;
   bitcask::DirectoryIdsWriter ids_writer_;
   Instant resend_handshake_at_ = kNever;
-  Instant next_handshake_request_at_ = kLongAgo;  // rate-limits requests for a peer's handshake
-  std::vector<std::byte> handshake_buffer_;       // scratch buffer
+  Instant next_handshake_request_at_ = kDistantPast;  // rate-limits requests for a peer's handshake
+  std::vector<std::byte> handshake_buffer_;           // scratch buffer
   SNOWFLK_STATE(self_, initial_members_, members_, config_index_, directories_, versions_,
                 type_versions_, ids_writer_, resend_handshake_at_, next_handshake_request_at_,
                 SNOWFLK_NOT_STATE(handshake_buffer_));

@@ -72,7 +72,7 @@ struct Context {
 struct ReadResult {
   bitcask::ReadStatus status = bitcask::ReadStatus::unrelated_read;
   /// Location of the corrupt record. Corruption without a location is in a snapshot's hint file.
-  std::optional<bitcask::RecordLocation> place = std::nullopt;
+  std::optional<bitcask::RecordLocation> corrupt_record = std::nullopt;
 
   static ReadResult handled_if(bool handled) {
     return {handled ? bitcask::ReadStatus::handled : bitcask::ReadStatus::unrelated_read};

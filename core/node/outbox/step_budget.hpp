@@ -26,8 +26,12 @@ class StepBudget {
   [[nodiscard]] bool has_budget_to_apply() const {
     return has_budget_to_answer() && entry_work_ < work_max_;
   }
-  [[nodiscard]] bool may_read() const { return has_budget_to_answer() && read_work_ < work_max_; }
-  [[nodiscard]] bool is_exhausted() const { return !has_budget_to_apply() || !may_read(); }
+  [[nodiscard]] bool has_budget_to_read() const {
+    return has_budget_to_answer() && read_work_ < work_max_;
+  }
+  [[nodiscard]] bool is_exhausted() const {
+    return !has_budget_to_apply() || !has_budget_to_read();
+  }
 
   /// Charges one applied entry. `work` is in the units of machine::Query::charge_work(), and may
   /// exceed the budget because a command is never split across steps.

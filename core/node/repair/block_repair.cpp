@@ -53,7 +53,7 @@ void BlockRepair::find_key(const bitcask::Keydir& keys) {
 }
 
 std::optional<BlockRepair::PeerRequest> BlockRepair::make_progress(
-    Instant now, const Options& options, const std::vector<NodeId>& peers, const Peers& streams,
+    Instant now, const Options& options, const std::vector<NodeId>& peers, const Peers& connections,
     const bitcask::Keydir& keys, bitcask::Output out) {
   if (repair_stage_ == RepairStage::finding_key) find_key(keys);
   if (repair_stage_ == RepairStage::awaiting_attempt && now >= next_attempt_at_) {
@@ -61,7 +61,7 @@ std::optional<BlockRepair::PeerRequest> BlockRepair::make_progress(
     read_next(out);
   }
   while (repair_stage_ == RepairStage::awaiting_peer) {
-    const NodeId to = peer_poll_.next_recipient(now, streams);
+    const NodeId to = peer_poll_.next_recipient(now, connections);
     if (!to.nobody()) {
       return PeerRequest{.to = to, .message = {.index = requested_index_, .key = key_}};
     }
@@ -110,7 +110,7 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
                                                                   : RepairStage::awaiting_peer;
     peer_poll_.begin();
   } else {
-    attempt_ = 0;
+    batch_repair_attempt_ = 0;
     try_repair_batch(out);
   }
   return true;
@@ -122,9 +122,9 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
 void BlockRepair::try_repair_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!record_to_repair_);
   SNOWFLK_ASSERT(!reader_.busy());
-  for (; attempt_ <= peer_poll_.size(); ++attempt_) {
-    if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;
-    if (attempt_ > 0) peer_poll_.prefer_peer(attempt_ - 1);
+  for (; batch_repair_attempt_ <= peer_poll_.size(); ++batch_repair_attempt_) {
+    if (!batch_.open(batches_.back(), reader_.bytes(), batch_repair_attempt_ > 0)) break;
+    if (batch_repair_attempt_ > 0) peer_poll_.prefer_peer(batch_repair_attempt_ - 1);
     if (advance_batch(out)) return;
   }
   repair_stage_ = RepairStage::failed;
@@ -134,7 +134,7 @@ void BlockRepair::try_repair_batch(bitcask::Output out) {
 /// failed.
 bool BlockRepair::advance_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!batches_.empty());
-  if (const auto index = batch_.wanted()) {
+  if (const auto index = batch_.next_entry_to_fetch()) {
     requested_index_ = *index;
     peer_poll_.begin();
     repair_stage_ = RepairStage::awaiting_peer;
@@ -148,7 +148,7 @@ bool BlockRepair::advance_batch(bitcask::Output out) {
 
 void BlockRepair::next_entry(bool entry_recovered, bitcask::Output out) {
   if (entry_recovered && advance_batch(out)) return;
-  attempt_ += 1;
+  batch_repair_attempt_ += 1;
   try_repair_batch(out);
 }
 
@@ -158,12 +158,12 @@ bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask:
     return false;
   }
   if (reply.found && record_to_repair_ && repair_value(reply.data, out)) return true;
-  const bitcask::EntryRow row{.term = reply.entry_term,
-                              .time = {static_cast<i64>(reply.time_ms)},
-                              .size = static_cast<u32>(reply.data.size()),
-                              .crc = crc32c(reply.data),
-                              .kind = reply.entry_kind};
-  if (reply.found && !record_to_repair_ && batch_.take(row, reply.data)) {
+  const bitcask::EntryRow entry_metadata{.term = reply.entry_term,
+                                         .time = {static_cast<i64>(reply.time_ms)},
+                                         .size = static_cast<u32>(reply.data.size()),
+                                         .crc = crc32c(reply.data),
+                                         .kind = reply.entry_kind};
+  if (reply.found && !record_to_repair_ && batch_.take(entry_metadata, reply.data)) {
     next_entry(true, out);
     return true;
   }

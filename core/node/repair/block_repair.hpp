@@ -29,8 +29,9 @@ class BlockRepair {
   /// Does a bounded amount of work, and returns a request to send, if any. `keys` is the keydir
   /// from when the corruption was detected.
   std::optional<PeerRequest> make_progress(Instant now, const Options& options,
-                                           const std::vector<NodeId>& peers, const Peers& streams,
-                                           const bitcask::Keydir& keys, bitcask::Output out);
+                                           const std::vector<NodeId>& peers,
+                                           const Peers& connections, const bitcask::Keydir& keys,
+                                           bitcask::Output out);
   /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out);
@@ -43,7 +44,7 @@ class BlockRepair {
   /// Whether everything has been repaired and synced.
   [[nodiscard]] bool done() const { return repair_stage_ == RepairStage::done; }
   /// Whether no peer appears to have a usable copy. Retries may still continue.
-  [[nodiscard]] bool is_stuck() const { return no_peer_has_copy_; }
+  [[nodiscard]] bool has_no_usable_peer_copy() const { return no_peer_has_copy_; }
   [[nodiscard]] Instant deadline() const;
 
  private:
@@ -77,7 +78,7 @@ class BlockRepair {
   // State for repairing log batches, which are processed from the back.
   std::vector<bitcask::BatchExtent> batches_;
   bitcask::DamagedBatch batch_;
-  std::size_t attempt_ = 0;
+  std::size_t batch_repair_attempt_ = 0;
   LogIndex requested_index_;
   // State for repairing a single record.
   std::optional<bitcask::RecordLocation> record_to_repair_;
@@ -85,8 +86,8 @@ class BlockRepair {
   std::vector<std::byte> key_;
   std::vector<std::byte> record_;
   SNOWFLK_STATE(repair_stage_, next_attempt_at_, failed_rounds_, no_peer_has_copy_, peer_poll_,
-                reader_, repair_sync_sequence_, batches_, batch_, attempt_, requested_index_,
-                record_to_repair_, next_search_table_, key_, record_);
+                reader_, repair_sync_sequence_, batches_, batch_, batch_repair_attempt_,
+                requested_index_, record_to_repair_, next_search_table_, key_, record_);
 };
 
 }  // namespace snowflk::node

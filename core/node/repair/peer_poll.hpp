@@ -24,11 +24,11 @@ class PeerPoll {
   /// Moves on to the next peer, because the current one cannot help.
   void skip_peer() { move_to_peer((current_peer_ + 1) % size(), peers_tried_ + 1); }
   /// Returns the peer to send to now, or NodeId{} while waiting or after all peers have been tried.
-  NodeId next_recipient(Instant now, const Peers& streams) {
+  NodeId next_recipient(Instant now, const Peers& connections) {
     if (now >= peer_reply_deadline_) timed_out_peers_ |= 1U << current_peer_;
     while (!all_peers_tried() && (timed_out_peers_ >> current_peer_ & 1U) != 0) skip_peer();
     if (all_peers_tried() || request_sent_) return {};
-    request_sent_ = streams.epoch(peers_[current_peer_]) != 0;
+    request_sent_ = connections.epoch(peers_[current_peer_]) != 0;
     if (request_sent_ || peer_reply_deadline_ == kNever) peer_reply_deadline_ = now + timeout_;
     return request_sent_ ? peers_[current_peer_] : NodeId{};
   }

@@ -13,14 +13,14 @@ RepairSource::AddressedReply not_found_reply(NodeId to, LogIndex index) {
   return {.to = to, .reply = {.index = index}};
 }
 
-RepairSource::AddressedReply found_reply(NodeId to, LogIndex index, const bitcask::EntryRow& row,
-                                         Bytes data) {
+RepairSource::AddressedReply found_reply(NodeId to, LogIndex index,
+                                         const bitcask::EntryRow& entry_metadata, Bytes data) {
   return {.to = to,
           .reply = {.index = index,
                     .found = true,
-                    .entry_term = row.term,
-                    .time_ms = static_cast<u64>(row.time.value),
-                    .entry_kind = row.kind,
+                    .entry_term = entry_metadata.term,
+                    .time_ms = static_cast<u64>(entry_metadata.time.value),
+                    .entry_kind = entry_metadata.kind,
                     .data = data}};
 }
 
@@ -43,15 +43,18 @@ std::optional<RepairSource::AddressedReply> RepairSource::serve_entry(NodeId pee
   SNOWFLK_ASSERT(log != nullptr);
   if (index <= store.floor() || index > store.last_index()) return not_found_reply(peer, index);
   const raft::EntryInfo& entry = log->entry(index);
-  const bitcask::EntryRow row{.term = entry.term,
-                              .time = store.time_at(index),
-                              .size = entry.size,
-                              .crc = store.crc_at(index),
-                              .kind = static_cast<u8>(entry.kind)};
-  if (const auto payload = store.payload(index)) return found_reply(peer, index, row, *payload);
-  return read(
-      {.peer = peer, .index = index, .read_location = store.payload_location(index), .row = row},
-      out);
+  const bitcask::EntryRow entry_metadata{.term = entry.term,
+                                         .time = store.time_at(index),
+                                         .size = entry.size,
+                                         .crc = store.crc_at(index),
+                                         .kind = static_cast<u8>(entry.kind)};
+  if (const auto payload = store.payload(index))
+    return found_reply(peer, index, entry_metadata, *payload);
+  return read({.peer = peer,
+               .index = index,
+               .read_location = store.payload_location(index),
+               .entry_metadata = entry_metadata},
+              out);
 }
 
 std::optional<RepairSource::AddressedReply> RepairSource::serve_value(
@@ -90,11 +93,12 @@ std::optional<bitcask::EntryRow> RepairSource::verify_and_copy_data(
         bytes, bitcask::location_mask(read_location.segment, read_location.offset));
     if (!record) return std::nullopt;
     data_.assign(record->value.begin(), record->value.end());
-    return pending.row;
+    return pending.entry_metadata;
   }
   data_.assign(bytes.begin(), bytes.end());
   bitcask::mask_payload(data_, read_location.segment, read_location.offset);
-  return crc32c(data_) == pending.row.crc ? std::optional{pending.row} : std::nullopt;
+  return crc32c(data_) == pending.entry_metadata.crc ? std::optional{pending.entry_metadata}
+                                                     : std::nullopt;
 }
 
 bool RepairSource::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
@@ -103,9 +107,9 @@ bool RepairSource::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask:
        ++pending) {
     if (!pending->reader.on_read(id, bytes, out)) continue;
     if (pending->reader.busy()) return true;
-    const auto row = verify_and_copy_data(*pending);
-    answer = row ? found_reply(pending->peer, pending->index, *row, data_)
-                 : not_found_reply(pending->peer, pending->index);
+    const auto entry_metadata = verify_and_copy_data(*pending);
+    answer = entry_metadata ? found_reply(pending->peer, pending->index, *entry_metadata, data_)
+                            : not_found_reply(pending->peer, pending->index);
     pending_repair_reads_.erase(pending);
     return true;
   }

@@ -38,10 +38,10 @@ class RepairSource {
     NodeId peer{};
     LogIndex index{};  // 0 if a value is requested
     bitcask::RecordLocation read_location{};
-    bitcask::EntryRow row{};                      // for an entry in an intact log
+    bitcask::EntryRow entry_metadata{};           // for an entry in an intact log
     std::optional<bitcask::BatchExtent> batch{};  // for an entry in a corrupt log
     bitcask::RangeReader reader{};
-    SNOWFLK_STATE(peer, index, read_location, row, batch, reader);
+    SNOWFLK_STATE(peer, index, read_location, entry_metadata, batch, reader);
   };
   std::nullopt_t read(PendingRepairRead pending, bitcask::Output out);
   std::optional<bitcask::EntryRow> verify_and_copy_data(const PendingRepairRead& pending);

@@ -19,7 +19,7 @@ bool Repairer::can_repair(const Options& options, const Membership& membership,
   // The node's own vote cannot be recovered from a peer.
   const bitcask::Corruption* corruption = store.corruption();
   if (corruption == nullptr || corruption->rule == bitcask::rules::kConflictingVotes) return false;
-  return !block_repair_.is_stuck() || !membership.repair_peers().empty();
+  return !block_repair_.has_no_usable_peer_copy() || !membership.repair_peers().empty();
 }
 
 bool Repairer::make_progress(const Context& context, const Membership& membership, Prng& random) {
@@ -56,7 +56,8 @@ void Repairer::request_rebuild(const Context& context, const Membership& members
   const MemberDirectories& directories = membership.directories();
   if (membership.repair_peers().empty()) {
     rebuild_.next_rebuild_request_at = kNever;
-  } else if (rebuild_.next_rebuild_request_at == kNever && block_repair_.is_stuck()) {
+  } else if (rebuild_.next_rebuild_request_at == kNever &&
+             block_repair_.has_no_usable_peer_copy()) {
     context.emit(RebuildSnapshotRequested{});
     rebuild_.next_rebuild_request_at = context.now;
   }
@@ -97,7 +98,7 @@ void Repairer::begin_discarding_data(const Context& context) {
   SNOWFLK_ASSERT(!is_discarding_data());
   SNOWFLK_ASSERT(context.options.repairs);
   context.emit(DataDropped{});
-  data_drop_.begin();
+  data_discarder_.begin();
   context.store.mark_data_dropped();
 }
 

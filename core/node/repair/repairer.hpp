@@ -57,8 +57,8 @@ class Repairer {
   /// Starts deleting the node's data to free space (installer.hpp), and takes the store out of
   /// service.
   void begin_discarding_data(const Context& context);
-  [[nodiscard]] bitcask::DataDiscarder& data_drop() { return data_drop_; }
-  [[nodiscard]] bool is_discarding_data() const { return data_drop_.active(); }
+  [[nodiscard]] bitcask::DataDiscarder& data_discarder() { return data_discarder_; }
+  [[nodiscard]] bool is_discarding_data() const { return data_discarder_.active(); }
 
   // ---- Any node ------------------------------------------------------------------------------
 
@@ -82,10 +82,11 @@ class Repairer {
   BlockRepair block_repair_;
   Rebuild rebuild_;
   std::optional<bitcask::Corruption> last_corruption_;  // what triggered the last repair
-  bitcask::DataDiscarder data_drop_;
+  bitcask::DataDiscarder data_discarder_;
   RepairSource repair_source_;
   bitcask::Scrubber scrubber_;
-  SNOWFLK_STATE(block_repair_, rebuild_, last_corruption_, data_drop_, repair_source_, scrubber_);
+  SNOWFLK_STATE(block_repair_, rebuild_, last_corruption_, data_discarder_, repair_source_,
+                scrubber_);
 };
 
 }  // namespace snowflk::node

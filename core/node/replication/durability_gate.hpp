@@ -20,7 +20,7 @@ class DurabilityGate {
   /// Queues `message` until the change with `ticket` is durable. Tickets must never decrease.
   void hold(u64 ticket, const raft::Outgoing& message) {
     SNOWFLK_ASSERT(gated_messages_.empty() || gated_messages_.back().ticket <= ticket);
-    gated_messages_.push_back(HeldMessage{.ticket = ticket, .message = message});
+    gated_messages_.push_back(GatedMessage{.ticket = ticket, .message = message});
   }
 
   /// Whether the first message may be sent, given that all writes up to `durable_ticket` are
@@ -42,12 +42,12 @@ class DurabilityGate {
   void clear() { gated_messages_.clear(); }
 
  private:
-  struct HeldMessage {
+  struct GatedMessage {
     u64 ticket = 0;
     raft::Outgoing message;
     SNOWFLK_STATE(ticket, message);
   };
-  Ring<HeldMessage> gated_messages_;
+  Ring<GatedMessage> gated_messages_;
   SNOWFLK_STATE(gated_messages_);
 };
 

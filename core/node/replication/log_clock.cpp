@@ -19,7 +19,7 @@ i64 lag_ms_max(const Context& context) {
 }  // namespace
 
 void LogClock::send_clock_reading(const Context& context, const Versions& versions, NodeId to) {
-  if (uses_majority_clock(context) && versions.of(to) >= wire::ClockReading::kSince) {
+  if (uses_majority_clock(context) && versions.of(to) >= wire::ClockReading::kMinProtocolVersion) {
     VoterClocks::send_clock_reading(context, to);
   }
 }
@@ -38,7 +38,7 @@ void LogClock::advance_to_majority_time(const Context& context, const Versions& 
   }
   majority_time_computed_at_ = context.wall;
   auto majority_time = voter_clocks_.majority_time_lower_bound(context, versions);
-  const bool supports_probes = context.options.version >= wire::ClockProbe::kSince;
+  const bool supports_probes = context.options.version >= wire::ClockProbe::kMinProtocolVersion;
   if (supports_probes && majority_time &&
       majority_time->value - current_time(context).value > kClockToleranceMs) {
     // Confirm a large jump with fresh readings. Otherwise two clocks that were wrong at different
@@ -92,7 +92,7 @@ WallTime LogClock::current_time(const Context& context) const {
                       : context.wall);
 }
 
-WallTime LogClock::stamp(const Context& context, const Versions& versions) {
+WallTime LogClock::timestamp(const Context& context, const Versions& versions) {
   advance_to_majority_time(context, versions);
   last_entry_timestamp_ = current_time(context);
   return last_entry_timestamp_;

@@ -11,14 +11,14 @@ namespace snowflk::node {
 
 class LogClock {
  public:
-  /// Starts the clock at `stamp`, the snapshot's timestamp.
-  void start(Instant now, WallTime stamp) {
-    start_timestamp_ = stamp;
-    on_entry(now, stamp);
+  /// Starts the clock at `timestamp`, the snapshot's timestamp.
+  void start(Instant now, WallTime timestamp) {
+    start_timestamp_ = timestamp;
+    on_entry(now, timestamp);
   }
   /// Records the timestamp of the new last entry. After a truncation it may be lower than before.
-  void on_entry(Instant now, WallTime stamp) {
-    last_entry_timestamp_ = base_log_time_ = stamp;
+  void on_entry(Instant now, WallTime timestamp) {
+    last_entry_timestamp_ = base_log_time_ = timestamp;
     base_instant_ = now;
   }
   /// Called when a voter connects. Commands with a TTL then wait for its clock instead of failing.
@@ -33,7 +33,7 @@ class LogClock {
   /// On the leader, advances to the majority's time and periodically requests new clock readings.
   void make_progress(const Context& context, const Versions& versions);
   /// Returns the timestamp for a new entry.
-  WallTime stamp(const Context& context, const Versions& versions);
+  WallTime timestamp(const Context& context, const Versions& versions);
 
   /// Whether the leader has clock readings from a majority. Until then its time may be far behind.
   [[nodiscard]] bool is_synchronized(const Context& context) const {
@@ -58,7 +58,8 @@ class LogClock {
 
  private:
   static bool uses_majority_clock(const Context& context) {
-    return context.options.agrees_on_time && context.options.version >= wire::ClockReading::kSince;
+    return context.options.agrees_on_time &&
+           context.options.version >= wire::ClockReading::kMinProtocolVersion;
   }
   void advance_to_majority_time(const Context& context, const Versions& versions);
   [[nodiscard]] i64 lag_ms(const Context& context, const Versions& versions) const {

@@ -9,19 +9,19 @@
 namespace snowflk::node {
 namespace {
 
-std::size_t payload_offset(std::span<const wire::Entry> rows, u32 row) {
-  SNOWFLK_ASSERT(row < rows.size());
+std::size_t payload_offset(std::span<const wire::Entry> queued_log_entries, u32 row) {
+  SNOWFLK_ASSERT(row < queued_log_entries.size());
   std::size_t offset = 0;
-  for (u32 i = 0; i < row; ++i) offset += rows[i].info.size;
+  for (u32 i = 0; i < row; ++i) offset += queued_log_entries[i].info.size;
   return offset;
 }
 
 }  // namespace
 
 void PendingSends::add(NodeId to, const raft::AppendEntries& message,
-                       std::span<const wire::Entry> rows, const bitcask::Store& store,
+                       std::span<const wire::Entry> queued_log_entries, const bitcask::Store& store,
                        bitcask::Output out) {
-  SNOWFLK_ASSERT(message.entry_count == rows.size());
+  SNOWFLK_ASSERT(message.entry_count == queued_log_entries.size());
   const auto to_same = std::ranges::count(queued_appends_, to, &QueuedMessage::to);
   SNOWFLK_MAYBE(to_same > 0);
   if (static_cast<std::size_t>(to_same) >= store.bounds().pending_sends_max) return;
@@ -29,14 +29,14 @@ void PendingSends::add(NodeId to, const raft::AppendEntries& message,
   QueuedMessage queued;
   queued.to = to;
   queued.message = message;
-  queued.rows.assign(rows.begin(), rows.end());
-  for (u32 i = 0; i < rows.size(); ++i) {
+  queued.queued_log_entries.assign(queued_log_entries.begin(), queued_log_entries.end());
+  for (u32 i = 0; i < queued_log_entries.size(); ++i) {
     const LogIndex index = message.prev_log_index + i + 1;
     if (const auto payload = store.payload(index)) {
       queued.payloads.insert(queued.payloads.end(), payload->begin(), payload->end());
       continue;
     }
-    queued.payloads.resize(queued.payloads.size() + rows[i].info.size);
+    queued.payloads.resize(queued.payloads.size() + queued_log_entries[i].info.size);
     queued.pending_payload_reads.push_back(
         PayloadRead{.id = store.read_payload(index, out), .row = i, .read_retries = {}});
   }
@@ -63,7 +63,7 @@ bitcask::ReadStatus PendingSends::fill_payload(QueuedMessage& queued, bitcask::D
   const u32 row = pending_payload_reads->row;
   const LogIndex index = queued.message.prev_log_index + row + 1;
   const MutableBytes payload = MutableBytes{queued.payloads}.subspan(
-      payload_offset(queued.rows, row), queued.rows[row].info.size);
+      payload_offset(queued.queued_log_entries, row), queued.queued_log_entries[row].info.size);
   const auto verified = bytes ? store.check_payload(index, *bytes, payload)
                               : std::unexpected{bitcask::ReadFault::too_short};
   if (verified) {
@@ -85,12 +85,12 @@ std::span<const wire::Entry> PendingSends::entries(std::size_t at) {
   QueuedMessage& queued = queued_appends_[at];
   SNOWFLK_ASSERT(queued.pending_payload_reads.empty());
   std::size_t offset = 0;
-  for (wire::Entry& row : queued.rows) {
+  for (wire::Entry& row : queued.queued_log_entries) {
     row.payload = Bytes{queued.payloads}.subspan(offset, row.info.size);
     offset += row.info.size;
   }
   SNOWFLK_ASSERT(offset == queued.payloads.size());
-  return queued.rows;
+  return queued.queued_log_entries;
 }
 
 }  // namespace snowflk::node

@@ -17,10 +17,12 @@ namespace snowflk::node {
 
 class PendingSends {
  public:
-  /// Queues `message`, whose entry metadata is `rows`. Copies cached payloads and starts reads for
-  /// the rest. Drops the message if `pending_sends_max` messages are already queued for the peer.
-  void add(NodeId to, const raft::AppendEntries& message, std::span<const wire::Entry> rows,
-           const bitcask::Store& store, bitcask::Output out);
+  /// Queues `message`, whose entry metadata is `queued_log_entries`. Copies cached payloads and
+  /// starts reads for the rest. Drops the message if `pending_sends_max` messages are already
+  /// queued for the peer.
+  void add(NodeId to, const raft::AppendEntries& message,
+           std::span<const wire::Entry> queued_log_entries, const bitcask::Store& store,
+           bitcask::Output out);
 
   /// Handles a completed disk read. Returns `unrelated_read` if another component issued it.
   /// Calls send(to, message, entries) for the message that it completes.
@@ -57,10 +59,11 @@ class PendingSends {
   struct QueuedMessage {
     NodeId to;
     raft::AppendEntries message;
-    std::vector<wire::Entry> rows;  // entries() fills in the payloads once all are loaded
+    std::vector<wire::Entry>
+        queued_log_entries;  // entries() fills in the payloads once all are loaded
     std::vector<std::byte> payloads;
     std::vector<PayloadRead> pending_payload_reads;
-    SNOWFLK_STATE(to, message, rows, payloads, pending_payload_reads);
+    SNOWFLK_STATE(to, message, queued_log_entries, payloads, pending_payload_reads);
   };
 
   [[nodiscard]] std::size_t find(bitcask::DiskReadId id) const;

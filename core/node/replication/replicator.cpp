@@ -4,13 +4,13 @@
 
 namespace snowflk::node {
 
-void Replicator::start(const Context& context, WallTime stamp) {
+void Replicator::start(const Context& context, WallTime timestamp) {
   SNOWFLK_ASSERT(gate_.empty());
   const bitcask::Store& store = context.store;
   stored_hard_state_ = {.current_term = store.recovered().term,
                         .voted_for = store.recovered().vote};
   store_hard_state(context);
-  clock_.start(context.now, stamp);
+  clock_.start(context.now, timestamp);
   for (LogIndex index = store.floor().next(); index <= store.last_index(); index = index.next()) {
     clock_.on_entry(context.now, store.time_at(index));
   }
@@ -38,14 +38,14 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
   }
   if (raft_output_.no_op != LogIndex{}) {
     store.append(raft_output_.no_op, context.term(), static_cast<u8>(raft::EntryKind::no_op),
-                 clock_.stamp(context, membership.versions()), Bytes{});
+                 clock_.timestamp(context, membership.versions()), Bytes{});
   }
   if (raft_output_.configured != LogIndex{}) {
     std::vector<std::byte> payload;
     context.raft->configuration().encode(payload);
     store.append(raft_output_.configured, context.term(),
                  static_cast<u8>(raft::EntryKind::configuration),
-                 clock_.stamp(context, membership.versions()), payload);
+                 clock_.timestamp(context, membership.versions()), payload);
   }
 
   for (const raft::Event& event : raft_output_.events) {
@@ -59,9 +59,9 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
       // Drop replies if too many are waiting for the disk. The peer retries, as after packet loss.
       const bool is_reply = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
                             std::holds_alternative<raft::RequestVoteReply>(message.message);
-      const bool too_many_held_replies =
+      const bool too_many_queued_replies =
           is_reply && gate_.size() >= context.options.bounds.held_answers_max;
-      if (too_many_held_replies && message.to != context.options.self) continue;
+      if (too_many_queued_replies && message.to != context.options.self) continue;
       gate_.hold(store.ticket(), message);
     } else {
       transmit(context, membership, message);
@@ -106,7 +106,7 @@ LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membershi
   SNOWFLK_ASSERT(index.has_value());
   has_unsent_proposals_ = is_batching_proposals_;
   context.store.append(*index, context.term(), static_cast<u8>(kind),
-                       clock_.stamp(context, membership.versions()), payload);
+                       clock_.timestamp(context, membership.versions()), payload);
   membership.track_appended_entry(context.store, *index, kind);
   SNOWFLK_ASSERT(context.store.last_index() == *index);
   return *index;

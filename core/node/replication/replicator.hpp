@@ -18,9 +18,9 @@ namespace snowflk::node {
 
 class Replicator {
  public:
-  /// Initialises from the recovered state, and persists Raft's hard state if it differs. `stamp` is
-  /// the snapshot's timestamp.
-  void start(const Context& context, WallTime stamp);
+  /// Initialises from the recovered state, and persists Raft's hard state if it differs.
+  /// `timestamp` is the snapshot's timestamp.
+  void start(const Context& context, WallTime timestamp);
   /// Drops all queued messages. Called when the node leaves Raft.
   void cancel();
   /// Drops the messages that wait for payload reads. Called after log compaction.

@@ -16,7 +16,8 @@ void send_clock(const Context& context, NodeId to, const wire::Message& message)
 }
 
 bool can_probe(const Context& context, const Versions& versions, NodeId peer) {
-  return std::min(context.options.version, versions.of(peer)) >= wire::ClockProbe::kSince;
+  return std::min(context.options.version, versions.of(peer)) >=
+         wire::ClockProbe::kMinProtocolVersion;
 }
 
 }  // namespace
@@ -62,7 +63,8 @@ void VoterClocks::request_clock_readings(const Context& context, const Versions&
   if (context.now < last_clock_poll_at_ + poll_interval) return;
   last_clock_poll_at_ = context.now;
   for (const NodeId peer : context.members.ids()) {
-    if (peer == context.options.self || versions.of(peer) < wire::ClockReading::kSince) continue;
+    if (peer == context.options.self || versions.of(peer) < wire::ClockReading::kMinProtocolVersion)
+      continue;
     if (can_probe(context, versions, peer)) {
       send_clock(context, peer, wire::ClockProbe{context.term(), context.now, context.wall, true});
     } else {
@@ -77,7 +79,7 @@ std::optional<VoterClocks::ClockSample> VoterClocks::of(const Context& context,
   // Older versions do not report their clocks, and are assumed to agree with the leader.
   const u16 version = versions.of(voter);
   const bool assumed_in_sync =
-      version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
+      version != 0 && version < wire::ClockReading::kMinProtocolVersion && !versions.refuses(voter);
   if (voter == context.options.self || assumed_in_sync) {
     return ClockSample{context.wall, context.now, context.now};
   }

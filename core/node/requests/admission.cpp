@@ -80,7 +80,7 @@ Requests::AdmitResult Requests::admit(const Dependencies& deps, const Origin& or
   }
   // Only the leader knows the current log time. Older protocol versions have no key expiry.
   if (command_info.needs_time &&
-      deps.membership.is_version_active(*context.raft, wire::ClockReading::kSince)) {
+      deps.membership.is_version_active(*context.raft, wire::ClockReading::kMinProtocolVersion)) {
     return admit_time_dependent_read(deps, origin, command, command_info);
   }
   if (command_info.access == machine::Access::read) return admit_read(context, origin, command);
@@ -114,9 +114,10 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   // Thesis §3.10: "The prior leader stops accepting new client requests."
   if (!context.raft->transferee().nobody()) return AdmitResult::wait;
   if (!deps.replicator.clock().is_synchronized(context)) return AdmitResult::wait;
-  const bool uses_space = needs_space(command_info);
-  if (uses_space && !deps.disk.majority_has_space(context)) return refuse(machine::kDiskFullText);
-  if (uses_space && deps.disk.is_full()) {
+  const bool consumes_disk_space = needs_space(command_info);
+  if (consumes_disk_space && !deps.disk.majority_has_space(context))
+    return refuse(machine::kDiskFullText);
+  if (consumes_disk_space && deps.disk.is_full()) {
     if (deps.disk.expects_other_leader(context)) return AdmitResult::wait;
     return refuse(machine::kDiskFullText);
   }

@@ -20,7 +20,7 @@ Requests::AdmitResult Requests::forward(const Dependencies& deps, const Origin& 
   }
   SNOWFLK_ASSERT(origin.kind == Origin::Kind::client);
   if (leader.nobody()) return AdmitResult::wait;
-  if (awaits_leader_) return AdmitResult::wait;
+  if (is_forwarding_paused_) return AdmitResult::wait;
   const u64 epoch = context.peers().epoch(leader);
   SNOWFLK_MAYBE(epoch == 0);  // The leader may not be connected.
   if (epoch == 0 || forwards_.would_reorder(origin, leader, epoch)) return AdmitResult::wait;
@@ -61,7 +61,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   if (decoded_reply) error = machine::node_error_of(decoded_reply->head());
   const bool is_malformed = error && *error == machine::NodeError::malformed;
   if (error && needs_other_leader(*error) && !forwarded->later_command_may_have_run) {
-    awaits_leader_ = true;
+    is_forwarding_paused_ = true;
     return forwards_.refused(forwarded->id, [&](const ForwardedCommand& rejected) {
       parked_requests_.requeue(
           rejected.origin, rejected.command, context.now,

@@ -32,7 +32,7 @@ class Proposals {
   template <class Answer>
   void applied(LogIndex index, Term term, Answer answer) {
     while (!pending_proposals_.empty() && pending_proposals_.front().index < index) {
-      drop_front(answer);
+      fail_and_pop_front(answer);
     }
     for (std::size_t at = 0; at < pending_proposals_.size(); ++at) {
       Proposal& proposal = pending_proposals_[at];
@@ -77,7 +77,7 @@ class Proposals {
     }
   }
   template <class Answer>
-  void drop_front(Answer answer) {
+  void fail_and_pop_front(Answer answer) {
     if (pending_proposals_.front().origin.kind != Origin::Kind::nobody) {
       answer(pending_proposals_.front(), false);
     }

@@ -13,10 +13,10 @@ class ReachabilityProbe {
   /// members.
   bool has_majority(const Context& context, raft::Raft& raft, const raft::Configuration& voters,
                     Instant arrived_at, raft::Output& out) {
-    const bool is_new = term_ != context.term() || request_arrived_at_ != arrived_at;
-    if (is_new || context.now >= next_probe_at_) {
+    const bool is_new_request = term_ != context.term() || request_arrived_at_ != arrived_at;
+    if (is_new_request || context.now >= next_probe_at_) {
       const u64 round = raft.call_roll(out);
-      if (is_new) first_round_ = round;
+      if (is_new_request) first_round_ = round;
       term_ = context.term();
       request_arrived_at_ = arrived_at;
       next_probe_at_ = context.now + context.options.heartbeat_interval;

@@ -77,7 +77,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
                                              StepBudget& budget) {
   if (auto fetch_result = answer_after_disk_read(replica, store, out, budget)) return fetch_result;
   while (WaitingRead* read = first_ready_read(replica.applied())) {
-    if (!budget.may_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
+    if (!budget.has_budget_to_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
     if (prefetched_read_count_ == 0) prefetched_read_count_ = prefetch(replica.records());
     prefetched_read_count_ -= 1;
     value_loader_.clear();
@@ -124,7 +124,7 @@ std::optional<ReadAnswer> Reads::answer_after_disk_read(const machine::Replica& 
                                                         bitcask::Output out, StepBudget& budget) {
   for (std::size_t at = 0; at < fetching_reads_.size(); ++at) {
     FetchingRead& fetching = fetching_reads_[at];
-    if (!budget.may_read()) break;
+    if (!budget.has_budget_to_read()) break;
     if (!std::exchange(fetching.has_new_disk_result, false)) continue;
     SNOWFLK_ASSERT(fetching.read.confirmed);
     if (fetching.failed) {
@@ -187,7 +187,7 @@ void Reads::forget(ClientId client) {
   if (!has_unconfirmed_reads()) is_round_in_flight_ = false;
 }
 
-Instant Reads::expiry() const {
+Instant Reads::next_request_timeout() const {
   Instant earliest = waiting_reads_.empty() ? kNever : waiting_reads_.front().deadline;
   for (std::size_t at = 0; at < fetching_reads_.size(); ++at) {
     earliest = std::min(earliest, fetching_reads_[at].read.deadline);
@@ -196,7 +196,7 @@ Instant Reads::expiry() const {
 }
 
 Instant Reads::deadline() const {
-  return std::min(expiry(), is_round_in_flight_ ? resend_round_at_ : kNever);
+  return std::min(next_request_timeout(), is_round_in_flight_ ? resend_round_at_ : kNever);
 }
 
 }  // namespace snowflk::node

@@ -107,7 +107,7 @@ class Reads {
   }
   void forget(ClientId client);
   /// When the next read expires.
-  [[nodiscard]] Instant expiry() const;
+  [[nodiscard]] Instant next_request_timeout() const;
   [[nodiscard]] Instant deadline() const;
 
  private:

@@ -78,7 +78,7 @@ void Requests::make_progress(const Dependencies& deps) {
   if (reads_.is_read_index_round_due() || reads_.is_read_index_round_overdue(context.now)) {
     request_read_index(deps);
   }
-  while (context.outbox.budget().may_read()) {
+  while (context.outbox.budget().has_budget_to_read()) {
     const auto read_answer =
         reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
     if (!read_answer) break;
@@ -128,7 +128,7 @@ void Requests::expire(const Dependencies& deps, Instant time) {
     }
     context.answer(origin, full ? NodeError::disk_error : NodeError::no_quorum_for_read);
   });
-  SNOWFLK_ASSERT(time != kNever || in_flight() + parked() == 0);
+  SNOWFLK_ASSERT(time != kNever || in_flight() + parked_request_count() == 0);
 }
 
 void Requests::fail_proposals(const Context& context, Instant time) {

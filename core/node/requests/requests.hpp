@@ -42,7 +42,7 @@ class Requests {
   void on_forward_reply(const Context& context, NodeId from, const wire::ForwardReply& reply);
   void on_peer_down(const Context& context, const PeerDown& input);
   /// Called on each AppendEntries. Resumes forwarding, which pauses after a rejection.
-  void on_leader_heard() { awaits_leader_ = false; }
+  void on_leader_contact() { is_forwarding_paused_ = false; }
   /// Must be called with the result of every `Replicator::process_raft_output()`.
   void on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads);
   void on_applied(const Context& context, const AppliedEntry& entry);
@@ -60,8 +60,9 @@ class Requests {
   /// Replies "outcome unknown" to the proposals whose deadline is at or before `time`.
   void fail_proposals(const Context& context, Instant time = kNever);
   /// When the next request times out. Used instead of deadline() while the node is not running.
-  [[nodiscard]] Instant expiry() const {
-    return std::min({parked_requests_.deadline(), forwards_.deadline(), reads_.expiry()});
+  [[nodiscard]] Instant next_request_timeout() const {
+    return std::min(
+        {parked_requests_.deadline(), forwards_.deadline(), reads_.next_request_timeout()});
   }
   /// Whether reads are waiting for a ReadIndex round that could start now.
   [[nodiscard]] bool needs_read_index_round(const Context& context) const {
@@ -72,19 +73,20 @@ class Requests {
                      reads_.deadline(), next_log_tick_at_, retry_at_});
   }
 
-  [[nodiscard]] std::size_t parked() const { return parked_requests_.size(); }
+  [[nodiscard]] std::size_t parked_request_count() const { return parked_requests_.size(); }
   [[nodiscard]] std::size_t proposed_request_count() const { return proposals_.size(); }
   [[nodiscard]] std::size_t forwarded() const { return forwards_.size(); }
-  [[nodiscard]] std::size_t reading() const { return reads_.size(); }
+  [[nodiscard]] std::size_t pending_read_count() const { return reads_.size(); }
   /// Number of requests in flight, excluding parked ones.
   [[nodiscard]] std::size_t in_flight() const {
-    return proposed_request_count() + forwarded() + reading();
+    return proposed_request_count() + forwarded() + pending_read_count();
   }
 
   /// Whether more requests can be batched before the next `make_progress()` without overflowing a
   /// queue.
   [[nodiscard]] bool can_batch_more(const Context& context) const {
-    return parked() == 0 && reading() <= context.options.bounds.pending_reads_max / 16;
+    return parked_request_count() == 0 &&
+           pending_read_count() <= context.options.bounds.pending_reads_max / 16;
   }
 
   void check_invariants(const Context& context) const {
@@ -136,13 +138,14 @@ class Requests {
   ParkedRequests parked_requests_;
   Reads reads_;
   WriteInputVerifier write_input_verifier_;
-  bool awaits_leader_ = false;  // a forwarded command was rejected; wait for an AppendEntries
+  bool is_forwarding_paused_ =
+      false;  // a forwarded command was rejected; wait for an AppendEntries
   u64 read_id_counter_ = 0;
   Instant next_log_tick_at_ = kNever;
   Instant retry_at_ = kNever;  // when to retry the first parked request
   ReachabilityProbe reachability_probe_;
   SNOWFLK_STATE(proposals_, forwards_, parked_requests_, reads_, write_input_verifier_,
-                awaits_leader_, read_id_counter_, next_log_tick_at_, retry_at_,
+                is_forwarding_paused_, read_id_counter_, next_log_tick_at_, retry_at_,
                 reachability_probe_);
 };
 

@@ -76,9 +76,10 @@ Requests::AdmitResult Requests::admit_time_dependent_read(
 std::optional<Requests::AdmitResult> Requests::check_clock_lag(
     const Dependencies& deps, const Origin& origin, const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
-  const bool may_have_undeclared_ttl = command_info.shortest_ttl_ms == 0 &&
-                                       context.options.version >= wire::ClockProbe::kSince &&
-                                       context.replica.machine().typed() != nullptr;
+  const bool may_have_undeclared_ttl =
+      command_info.shortest_ttl_ms == 0 &&
+      context.options.version >= wire::ClockProbe::kMinProtocolVersion &&
+      context.replica.machine().typed() != nullptr;
   if (command_info.shortest_ttl_ms == 0 && !may_have_undeclared_ttl) return std::nullopt;
   const Duration large_lag = context.options.election_timeout_min;
   const i64 tolerance_ms = may_have_undeclared_ttl

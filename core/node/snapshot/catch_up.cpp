@@ -14,9 +14,10 @@ constexpr u64 kStateChunkBytesMin = 48;
 constexpr i64 kChunkResendHeartbeats = 4;
 
 // The next three constants are multiples of the maximum election timeout.
-constexpr i64 kSnapshotSilenceTimeouts = 8;  // until a transfer to a silent follower is aborted
-constexpr i64 kSnapshotBackoffTimeouts = 8;  // backoff after an aborted transfer
-constexpr i64 kRebuildRequestTimeouts = 8;   // lifetime of a rebuild request
+constexpr i64 kSilentFollowerElectionTimeouts =
+    8;                                       // until a transfer to a silent follower is aborted
+constexpr i64 kBackoffElectionTimeouts = 8;  // backoff after an aborted transfer
+constexpr i64 kRebuildExpiryElectionTimeouts = 8;  // lifetime of a rebuild request
 
 }  // namespace
 
@@ -42,7 +43,7 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
                             const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const LogIndex snapshot = context.store.snapshot();
-  const auto split_state = [&] {
+  const auto can_split_state = [&] {
     return membership.is_version_active(*context.raft, wire::kMinVersionOf<wire::InstallState>);
   };
   rebuild_requests_.expire(context.now, context.term());
@@ -52,11 +53,11 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
     sender_.end(context.store);
   }
   if (sender_.active() && sender_.has_timed_out(context.now, context.options.election_timeout_max *
-                                                                 kSnapshotSilenceTimeouts)) {
+                                                                 kSilentFollowerElectionTimeouts)) {
     abort_snapshot_send(context, SnapshotAbortReason::silent);
   }
   if (!refused_install_.peer.nobody() &&
-      (split_state() ||
+      (can_split_state() ||
        !should_send_snapshot(context, node_status, refused_install_.peer, snapshot))) {
     refused_install_ = {};  // The install is possible now, or is not needed any more.
   }
@@ -64,7 +65,7 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
       refused_install_.index != snapshot) {
     begin_snapshot_send(context, membership, node_status);
   }
-  if (sender_.active()) send_chunk(context, split_state());
+  if (sender_.active()) send_chunk(context, can_split_state());
 }
 
 /// Serves followers round-robin, so that an unresponsive one cannot starve the others.
@@ -90,14 +91,14 @@ void CatchUp::begin_snapshot_send(const Context& context, const Membership& memb
   sender_.begin(*next, membership.directories().own(), context.now, context.store);
 }
 
-/// `split_state` is true if all members accept a large state split across several chunks.
-void CatchUp::send_chunk(const Context& context, bool split_state) {
+/// `can_split_state` is true if all members accept a large state split across several chunks.
+void CatchUp::send_chunk(const Context& context, bool can_split_state) {
   SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(sender_.active());
   const u64 piece_bytes =
-      split_state ? std::max(kStateChunkBytesMin,
-                             context.options.bounds.state_bytes_max / kChunkCountAtMaxStateSize)
-                  : UINT64_MAX;
+      can_split_state ? std::max(kStateChunkBytesMin,
+                                 context.options.bounds.state_bytes_max / kChunkCountAtMaxStateSize)
+                      : UINT64_MAX;
   const auto part = sender_.make_progress(
       context.now, context.options.heartbeat_interval * kChunkResendHeartbeats, piece_bytes,
       context.store, context.out());
@@ -111,7 +112,7 @@ void CatchUp::send_chunk(const Context& context, bool split_state) {
                                       .done = part->done,
                                       .data = part->data};
   if (part->piece) {
-    SNOWFLK_ASSERT(split_state);
+    SNOWFLK_ASSERT(can_split_state);
     return context.send(
         to, wire::InstallState{
                 .part = message, .offset = part->piece->offset, .hash = part->piece->hash});
@@ -134,7 +135,7 @@ void CatchUp::abort_snapshot_send(const Context& context, SnapshotAbortReason wh
   const NodeId follower = sender_.to();
   context.emit(SnapshotSendAborted{.member = follower, .why = why});
   const Instant backoff_until =
-      now + context.options.election_timeout_max * kSnapshotBackoffTimeouts;
+      now + context.options.election_timeout_max * kBackoffElectionTimeouts;
   lagging_followers_.on_transfer_aborted(
       follower, why == SnapshotAbortReason::no_room ? now : backoff_until, backoff_until);
   // Even an idle leader waits for a heartbeat interval before it tries again.
@@ -149,7 +150,8 @@ void CatchUp::abort_snapshot_send(const Context& context, SnapshotAbortReason wh
 void CatchUp::check_lagging_followers(const Context& context, const Membership& membership,
                                       const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.is_leader());
-  if (!lagging_followers_.is_due(context.now, context.options.heartbeat_interval, context.term())) {
+  if (!lagging_followers_.is_follower_check_due(context.now, context.options.heartbeat_interval,
+                                                context.term())) {
     return;
   }
   const bitcask::Store& store = context.store;
@@ -171,10 +173,10 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
     }
     // A follower with a full disk never acknowledges the entries that it cannot persist, so its
     // progress does not show whether it needs a snapshot.
-    const bool is_stuck =
+    const bool is_blocked_by_full_disk =
         progress.match_index < commit && context.peers().is_full(voter, context.now);
     const bool may_lack_space =
-        should_send_snapshot(context, node_status, voter, commit) || is_stuck;
+        should_send_snapshot(context, node_status, voter, commit) || is_blocked_by_full_disk;
     if (!may_lack_space ||
         !membership.is_version_active(raft, wire::kMinVersionOf<wire::FollowerBehind>)) {
       continue;
@@ -241,7 +243,7 @@ bool CatchUp::on_rebuild_request(const Context& context, const Membership& membe
   // has not, the rebuild needs a leader with a high enough term, which requires an election.
   if (request.last_term > end.term) return true;
   const Instant until =
-      context.now + context.options.election_timeout_max * kRebuildRequestTimeouts;
+      context.now + context.options.election_timeout_max * kRebuildExpiryElectionTimeouts;
   const LogEnd needed = rebuild_requests_.register_request(from, request.token, end, until);
   context.send(from, wire::RebuildReply{.token = request.token,
                                         .last_log_term = needed.term,

@@ -88,7 +88,7 @@ class CatchUp {
                                           NodeId voter, LogIndex snapshot) const;
   void begin_snapshot_send(const Context& context, const Membership& membership,
                            const NodeStatus& node_status);
-  void send_chunk(const Context& context, bool split_state);
+  void send_chunk(const Context& context, bool can_split_state);
   void abort_snapshot_send(const Context& context, SnapshotAbortReason why);
   void check_lagging_followers(const Context& context, const Membership& membership,
                                const NodeStatus& node_status);
@@ -100,9 +100,9 @@ class CatchUp {
   RefusedInstall refused_install_;
   NodeId last_snapshot_recipient_;
   // extra log segments retained while the last snapshot recipient catches up
-  std::size_t catch_up_segments_ = 0;
+  std::size_t extra_retained_segments_ = 0;
   SNOWFLK_STATE(sender_, lagging_followers_, rebuild_requests_, refused_install_,
-                last_snapshot_recipient_, catch_up_segments_);
+                last_snapshot_recipient_, extra_retained_segments_);
 };
 
 }  // namespace snowflk::node

@@ -82,7 +82,7 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   bitcask::Records& records = context.records();
   const bitcask::Output out = context.out();
   Outcome outcome;
-  if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) {
+  if (retain_for_repairs_until_ == kNever && !context.raft->leader().nobody()) {
     retain_log_for_repairs(context);
   }
   if (log_predates_type_upgrade(context) && !node_status.disk_space.is_full) {
@@ -135,7 +135,7 @@ bitcask::Snapshotter::LogRetention Compactor::log_retention(const Context& conte
   if (context.is_only_member()) return {.after = context.replica.applied()};
   if (node_status.disk_space.is_full) return {.after = node_status.retain_log_after};
   const bool retains_log_for_repairs =
-      context.now < expects_repairs_until_ && !is_compacting_manually();
+      context.now < retain_for_repairs_until_ && !is_compacting_manually();
   if (!retains_log_for_repairs && log_predates_type_upgrade(context)) {
     return {.after = node_status.retain_log_after};
   }
@@ -146,7 +146,7 @@ bitcask::Snapshotter::LogRetention Compactor::log_retention(const Context& conte
   // The log can be compacted only up to a segment boundary with no retained entry before it. After
   // a truncation, retaining a few segments may therefore pin many more. Limit that number.
   const bitcask::Store& store = context.store;
-  if (expects_repairs_until_ == kNever) {
+  if (retain_for_repairs_until_ == kNever) {
     return retention;  // No leader yet: retain the log for repairs.
   }
   if (store.sealed_segments() <= kPinnedSegmentsMax) return retention;
@@ -235,8 +235,8 @@ void Compactor::replace_corrupt_snapshot(const Context& context) {
 /// request, a node therefore retains extra log until it has known a leader for a while.
 void Compactor::retain_log_for_repairs(const Context& context) {
   if (!context.options.repairs) return;
-  const Duration wait = context.options.election_timeout_max * limits::kRepairWaitTimeouts;
-  expects_repairs_until_ =
+  const Duration wait = context.options.election_timeout_max * limits::kRepairWaitElectionTimeouts;
+  retain_for_repairs_until_ =
       context.raft && !context.raft->leader().nobody() ? context.now + wait : kNever;
 }
 
@@ -253,7 +253,7 @@ ReadResult Compactor::on_read(const Context& context, const ReadDone& input) {
   const ReadResult merged = ReadResult::of(
       merger_.on_read(input.id, input.bytes, context.records(), context.store, context.out()),
       merger_);
-  if (merged.place && context.tolerates_corrupt_values()) merger_.skip_corrupt_record();
+  if (merged.corrupt_record && context.tolerates_corrupt_values()) merger_.skip_corrupt_record();
   return merged;
 }
 

@@ -31,9 +31,9 @@ class Compactor {
     bool took_snapshot = false;    // the log was compacted up to the store's floor()
   };
 
-  void start(const Context& context, bool last_hint_lacks_rows) {
+  void start(const Context& context, bool last_hint_has_no_keys) {
     reported_snapshots_ = context.store.snapshots();
-    if (last_hint_lacks_rows) snapshotter_.set_has_state_hint();
+    if (last_hint_has_no_keys) snapshotter_.set_has_state_hint();
   }
   /// Cancels any snapshot or merge. REQUIRES: no disk operation is in flight.
   void cancel();
@@ -117,10 +117,10 @@ class Compactor {
   ManualCompaction manual_compaction_stage_ = ManualCompaction::none;
   LogIndex manual_compaction_index_;  // applied index when compact_all() was called
   LogIndex compactable_index_;        // highest index passed to allow_log_compaction()
-  Instant expects_repairs_until_;
+  Instant retain_for_repairs_until_;
   SNOWFLK_STATE(snapshotter_, merger_, hint_copies_, snapshots_at_last_merge_, reported_snapshots_,
                 manual_compaction_stage_, manual_compaction_index_, compactable_index_,
-                expects_repairs_until_);
+                retain_for_repairs_until_);
 };
 
 }  // namespace snowflk::node

@@ -33,7 +33,7 @@ class LaggingFollowers {
   }
 
   /// Whether the periodic check of followers is due. Clears the followers when the term changes.
-  bool is_due(Instant now, Duration interval, Term term) {
+  bool is_follower_check_due(Instant now, Duration interval, Term term) {
     if (term != term_) {
       followers_.clear();
     } else if (now < next_follower_check_at_) {
@@ -54,14 +54,14 @@ class LaggingFollowers {
   void on_merges_done() { merge_deadline_ = kNever; }
   /// Whether an idle leader should stop waiting for compaction, which may never finish on a full
   /// disk, and send its existing snapshot.
-  [[nodiscard]] bool is_stuck(Instant now, bool is_idle) const {
+  [[nodiscard]] bool is_compaction_overdue(Instant now, bool is_idle) const {
     return is_idle && now >= merge_deadline_;
   }
   /// Whether a transfer may start. `is_idle` means that the leader is idle, so pinning files costs
   /// nothing.
   [[nodiscard]] bool may_start_transfer(NodeId voter, Instant now, bool is_idle) const {
     const Follower follower = of(voter);
-    const bool awaits_merges = merge_deadline_ != kNever && !is_stuck(now, is_idle);
+    const bool awaits_merges = merge_deadline_ != kNever && !is_compaction_overdue(now, is_idle);
     if (awaits_merges || now < follower.snapshot_blocked_until) return false;
     return is_idle || now >= follower.transfer_backoff_until;
   }

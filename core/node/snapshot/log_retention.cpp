@@ -21,7 +21,7 @@ std::size_t sealed_segments_after(const bitcask::Store& store, LogIndex index) {
 
 void CatchUp::cancel() {
   sender_ = SnapshotSender{};
-  catch_up_segments_ = 0;
+  extra_retained_segments_ = 0;
 }
 
 /// Unapplied entries do not count towards the limit. They cannot be compacted anyway, and may need
@@ -34,7 +34,7 @@ bool CatchUp::may_keep_log_after(const Context& context, const DiskSpace& disk_s
       std::min(sealed_segment_count, sealed_segments_after(store, context.replica.applied()));
   if (!disk_space.is_low) {
     return sealed_segment_count - unapplied_segment_count <=
-           kFollowerLagSegmentsMax + catch_up_segments_;
+           kFollowerLagSegmentsMax + extra_retained_segments_;
   }
   const u64 bytes = store.sealed_segment_bytes(sealed_segment_count) -
                     store.sealed_segment_bytes(unapplied_segment_count);
@@ -63,8 +63,8 @@ LogIndex CatchUp::retain_log_after(const Context& context, const DiskSpace& disk
 
 bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space) {
   const bitcask::Store& store = context.store;
-  if (sender_.active()) catch_up_segments_ = sender_.bytes() / store.segment_bytes();
-  catch_up_segments_ = std::min(catch_up_segments_, store.sealed_segments());
+  if (sender_.active()) extra_retained_segments_ = sender_.bytes() / store.segment_bytes();
+  extra_retained_segments_ = std::min(extra_retained_segments_, store.sealed_segments());
   if (sender_.active()) return true;
   return store.sealed_segments() > 2 &&
          sealed_segments_after(store, retain_log_after(context, disk_space)) >=
@@ -76,8 +76,9 @@ bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space)
 /// up with the write rate.
 void CatchUp::enforce_retention_limit(const Context& context, const DiskSpace& disk_space) {
   if (!sender_.active()) return;
-  const bool is_stuck = lagging_followers_.is_stuck(context.now, context.store.is_log_idle());
-  if (is_stuck && !context.store.has_pinned_obsolete_files()) {
+  const bool is_compaction_overdue =
+      lagging_followers_.is_compaction_overdue(context.now, context.store.is_log_idle());
+  if (is_compaction_overdue && !context.store.has_pinned_obsolete_files()) {
     return;  // Aborting the transfer would free no disk space.
   }
   if (!may_keep_log_after(context, disk_space, sender_.index()) ||

@@ -64,7 +64,7 @@ void Restore::read_file(bitcask::Output out) {
   SNOWFLK_ASSERT(current_hint_ < hints_.size());
   const u64 number = hints_[current_hint_].number;
   decoder_ = bitcask::HintDecoder{number};
-  has_rows_ = false;
+  current_hint_has_keys_ = false;
   read_ = {.id = {}, .file = {hints_[current_hint_].kind, number}, .offset = 0, .length = 0};
   read_next_range(out);
 }
@@ -124,12 +124,12 @@ bool Restore::decode_hint_bytes(Bytes bytes, machine::Replica& replica) {
   const bool decoded = decoder_.feed(
       bytes,
       [&](Bytes key, u64 packed_location) {
-        has_rows_ = true;
+        current_hint_has_keys_ = true;
         replica.records().load(key, packed_location);
       },
       [&](Bytes state) { state_valid = state_valid && load_state(state, replica); },
       [&](Bytes key, u64 ms) {
-        has_rows_ = true;
+        current_hint_has_keys_ = true;
         replica.records().load_expiry(key, {static_cast<i64>(ms)});
       });
   return decoded && state_valid;

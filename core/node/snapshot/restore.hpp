@@ -36,7 +36,9 @@ class Restore {
   // The following accessors require done(). Without a snapshot, they return zero or empty values.
   /// Whether a hint file was missing or corrupt, so that its copy was read (hint_copies.hpp).
   [[nodiscard]] bool used_hint_copy() const { return used_hint_copy_; }
-  [[nodiscard]] bool last_hint_lacks_rows() const { return !hints_.empty() && !has_rows_; }
+  [[nodiscard]] bool last_hint_has_no_keys() const {
+    return !hints_.empty() && !current_hint_has_keys_;
+  }
   [[nodiscard]] LogIndex index() const { return index_; }
   [[nodiscard]] WallTime stamp() const { return snapshot_timestamp_; }
   [[nodiscard]] LogIndex version_since() const { return version_activation_index_; }
@@ -66,7 +68,7 @@ class Restore {
 
   bool restore_started_ = false;
   bool used_hint_copy_ = false;
-  bool has_rows_ = false;  // the current hint file lists at least one key
+  bool current_hint_has_keys_ = false;  // the current hint file lists at least one key
   u16 first_version_ = 0;
   std::vector<NodeId> initial_members_;
   std::string load_error_;
@@ -85,10 +87,11 @@ class Restore {
   std::vector<raft::TermRun> terms_;
   DirectoryTable directories_;
   std::optional<raft::Configured> snapshot_configuration_;
-  SNOWFLK_STATE(restore_started_, used_hint_copy_, has_rows_, first_version_, initial_members_,
-                load_error_, expected_key_count_, expected_expiry_count_, expected_snapshot_index_,
-                hints_, current_hint_, read_, read_retries_, decoder_, index_, snapshot_timestamp_,
-                version_activation_index_, version_, terms_, directories_, snapshot_configuration_);
+  SNOWFLK_STATE(restore_started_, used_hint_copy_, current_hint_has_keys_, first_version_,
+                initial_members_, load_error_, expected_key_count_, expected_expiry_count_,
+                expected_snapshot_index_, hints_, current_hint_, read_, read_retries_, decoder_,
+                index_, snapshot_timestamp_, version_activation_index_, version_, terms_,
+                directories_, snapshot_configuration_);
 };
 
 }  // namespace snowflk::node

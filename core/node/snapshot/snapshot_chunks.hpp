@@ -42,7 +42,7 @@ class SnapshotStateSplitter {
  public:
   void assign(Bytes state);
   /// Number of chunks needed, at up to `piece_bytes` each.
-  [[nodiscard]] u64 parts(u64 piece_bytes) const;
+  [[nodiscard]] u64 chunk_count(u64 piece_bytes) const;
   /// Returns chunk `number`, where `first` is the number of the state's first chunk.
   /// REQUIRES: the chunk exists.
   [[nodiscard]] SnapshotChunk part(u64 number, u64 first, u64 piece_bytes) const;
@@ -77,17 +77,17 @@ class SnapshotStateAssembler {
   SNOWFLK_STATE(bytes_, hash_, piece_count_);
 };
 
-struct SnapshotRow {
+struct SnapshotKeyRecord {
   Bytes key;
   std::optional<Bytes> value;  // unset if the key was deleted or its value is corrupt
   bool damaged = false;
   std::optional<u64> deadline = std::nullopt;  // if set, the record has only the key's expiry
 };
 
-inline constexpr std::size_t kSnapshotRowHeadBytes = 8;
+inline constexpr std::size_t kKeyRecordHeaderBytes = 8;
 
-void encode(const SnapshotRow& row, std::vector<std::byte>& out);
+void encode(const SnapshotKeyRecord& key_record, std::vector<std::byte>& out);
 /// Consumes and returns the first key record of `part`, or returns nullopt if it is malformed.
-std::optional<SnapshotRow> consume_row(Bytes& part);
+std::optional<SnapshotKeyRecord> consume_key_record(Bytes& part);
 
 }  // namespace snowflk::node

@@ -55,9 +55,9 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   if (chunk.number != next_chunk_number_) return {};
   if (chunk.done || chunk.piece) return load_state(chunk, options, store);
   next_chunk_number_ += 1;
-  for (bitcask::Keydir* rows : {&keys_, &received_expiries_}) {
-    if (rows->size() == 0) {
-      *rows = bitcask::Keydir{0, kShippedBounds.table_keys_max, store.entropy()};
+  for (bitcask::Keydir* key_table : {&keys_, &received_expiries_}) {
+    if (key_table->size() == 0) {
+      *key_table = bitcask::Keydir{0, kProductionBounds.table_keys_max, store.entropy()};
     }
   }
   chunk_data_.assign(chunk.data.begin(), chunk.data.end());
@@ -92,33 +92,33 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
 }
 
 /// Moves key records into the write buffer until the buffer or the file is full.
-void SnapshotReceiver::add_rows(bitcask::Store& store) {
+void SnapshotReceiver::buffer_key_records(bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(chunk_bytes_consumed_ <= chunk_data_.size());
   Bytes remaining = Bytes{chunk_data_}.subspan(chunk_bytes_consumed_);
   while (!remaining.empty() && record_write_buffer_.size() < store.io_chunk_bytes()) {
     Bytes rest = remaining;
-    const auto row = consume_row(rest);
-    if (!row) {  // Malformed; a correct leader never sends this.
+    const auto key_record = consume_key_record(rest);
+    if (!key_record) {  // Malformed; a correct leader never sends this.
       drop(store);
       return;
     }
-    if (row->deadline) {
-      received_expiries_.put(row->key, *row->deadline);
-    } else if (row->damaged) {
-      keys_.put(row->key, bitcask::kCorruptValueLocation.pack());
-    } else if (row->value) {
-      const u64 bytes = bitcask::record_bytes(row->key.size(), row->value->size());
+    if (key_record->deadline) {
+      received_expiries_.put(key_record->key, *key_record->deadline);
+    } else if (key_record->damaged) {
+      keys_.put(key_record->key, bitcask::kCorruptValueLocation.pack());
+    } else if (key_record->value) {
+      const u64 bytes = bitcask::record_bytes(key_record->key.size(), key_record->value->size());
       const u64 offset = file_.position() + record_write_buffer_.size();
       if (offset + bytes > file_.size()) break;
       const u64 number = file_.file().number | bitcask::kMergedBit;
       const std::size_t at = record_write_buffer_.size();
-      bitcask::encode_record(row->key, *row->value, record_write_buffer_);
+      bitcask::encode_record(key_record->key, *key_record->value, record_write_buffer_);
       bitcask::mask_records(MutableBytes{record_write_buffer_}.subspan(at), number, offset);
       const auto location = bitcask::RecordLocation::of(number, offset, static_cast<u32>(bytes));
-      keys_.put(row->key, location.pack());
+      keys_.put(key_record->key, location.pack());
     } else {
-      keys_.put(row->key, bitcask::HintEncoder::kErased);
+      keys_.put(key_record->key, bitcask::HintEncoder::kErased);
     }
     chunk_bytes_consumed_ += remaining.size() - rest.size();
     remaining = rest;
@@ -159,7 +159,7 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
     }
     case bitcask::FileWriterState::open: break;
   }
-  add_rows(store);
+  buffer_key_records(store);
   if (!active()) return false;
   const bool is_full = !chunk_data_.empty() && record_write_buffer_.size() < store.io_chunk_bytes();
   const bool finishes_file = is_full || receive_stage_ == ReceiveStage::finishing;

@@ -86,7 +86,7 @@ class SnapshotReceiver {
   std::optional<std::string> load_state(const SnapshotChunk& chunk, const Options& options,
                                         bitcask::Store& store);
   bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
-  void add_rows(bitcask::Store& store);
+  void buffer_key_records(bitcask::Store& store);
   bool write_records(Instant now, bitcask::Store& store, bitcask::Output out);
 
   u64 file_bytes_;

@@ -18,9 +18,9 @@ void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store
   index_ = manifest.snapshot;
   hints_ = manifest.hints;
   data_file_numbers_.clear();
-  for (const bitcask::ManifestSegment& row : manifest.segments) {
-    if (!row.is_obsolete_segment) data_file_numbers_.push_back(row.segment);
-    if (!row.is_obsolete_segment && row.compacted) bytes_ += row.bytes;
+  for (const bitcask::ManifestSegment& entry : manifest.segments) {
+    if (!entry.is_obsolete_segment) data_file_numbers_.push_back(entry.segment);
+    if (!entry.is_obsolete_segment && entry.compacted) bytes_ += entry.bytes;
   }
   for (const bitcask::ManifestFile& file : manifest.merged) {
     data_file_numbers_.push_back(file.number | bitcask::kMergedBit);
@@ -45,12 +45,12 @@ void SnapshotSender::seek_to_chunk(u64 part) {
   current_hint_index_ = 0;
   read_ = {};
   hint_read_pending_ = false;
-  rows_.clear();
+  buffered_hint_entries_.clear();
   keys_.clear();
-  rows_requested_ = rows_added_ = 0;
+  hint_entries_requested_ = hint_entries_added_ = 0;
   chunk_data_.clear();
-  next_row_chunk_ = first_chunk_of_series(part);
-  next_row_chunk_bytes_ = 0;
+  next_entry_chunk_ = first_chunk_of_series(part);
+  next_entry_chunk_bytes_ = 0;
   current_chunk_ = part;
   chunk_stage_ = ChunkStage::loading;
   is_last_chunk_ = false;
@@ -80,13 +80,15 @@ std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration
   if (chunk_stage_ == ChunkStage::loading) piece_.reset();
   // Loop until a read is pending, because nothing else would trigger the next step soon.
   for (std::size_t before = SIZE_MAX;
-       chunk_stage_ == ChunkStage::loading && before != rows_added_;) {
-    before = rows_added_;
+       chunk_stage_ == ChunkStage::loading && before != hint_entries_added_;) {
+    before = hint_entries_added_;
     start_value_reads(store, out);
     add_values();
   }
-  if (chunk_stage_ == ChunkStage::loading && rows_added_ == rows_.size() && !hint_read_pending_) {
-    const bool is_past_last_chunk = next_row_chunk_ + state_.parts(piece_bytes) <= current_chunk_;
+  if (chunk_stage_ == ChunkStage::loading && hint_entries_added_ == buffered_hint_entries_.size() &&
+      !hint_read_pending_) {
+    const bool is_past_last_chunk =
+        next_entry_chunk_ + state_.chunk_count(piece_bytes) <= current_chunk_;
     if (current_hint_index_ == hints_.size() && is_past_last_chunk) {
       seek_to_chunk(0);  // The follower asked for a chunk that does not exist.
     }
@@ -94,7 +96,7 @@ std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration
       last_follower_contact_ = now;
       read_hint(store, out);
     } else {
-      const SnapshotChunk part = state_.part(current_chunk_, next_row_chunk_, piece_bytes);
+      const SnapshotChunk part = state_.part(current_chunk_, next_entry_chunk_, piece_bytes);
       chunk_data_.assign(part.data.begin(), part.data.end());
       piece_ = part.piece;
       is_last_chunk_ = part.done;
@@ -114,7 +116,7 @@ std::optional<SnapshotChunk> SnapshotSender::make_progress(Instant now, Duration
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(!hint_read_pending_);
   SNOWFLK_ASSERT(current_hint_index_ < hints_.size());
-  SNOWFLK_ASSERT(rows_added_ == rows_.size());  // The read replaces them.
+  SNOWFLK_ASSERT(hint_entries_added_ == buffered_hint_entries_.size());  // The read replaces them.
   const bitcask::ManifestFile& hint = hints_[current_hint_index_];
   const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
   if (read_.file != file || read_.offset == 0) {
@@ -126,40 +128,41 @@ void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out)
   hint_read_pending_ = true;
 }
 
-void SnapshotSender::add_row(Bytes key, u64 packed_value_location, u64 chunk_bytes,
-                             std::optional<u64> deadline) {
-  if (next_row_chunk_ >= current_chunk_) {
-    rows_.push_back({.row_key_offset = keys_.size(),
-                     .key_bytes = key.size(),
-                     .packed_value_location = packed_value_location,
-                     .part = next_row_chunk_,
-                     .deadline = deadline});
+void SnapshotSender::add_hint_entry(Bytes key, u64 packed_value_location, u64 chunk_bytes,
+                                    std::optional<u64> deadline) {
+  if (next_entry_chunk_ >= current_chunk_) {
+    buffered_hint_entries_.push_back({.key_buffer_offset = keys_.size(),
+                                      .key_bytes = key.size(),
+                                      .packed_value_location = packed_value_location,
+                                      .part = next_entry_chunk_,
+                                      .deadline = deadline});
     keys_.insert(keys_.end(), key.begin(), key.end());
   }
   const bool deleted = packed_value_location == bitcask::HintEncoder::kErased;
-  next_row_chunk_bytes_ += deleted ? kSnapshotRowHeadBytes + key.size()
-                                   : bitcask::RecordLocation::unpack(packed_value_location).length;
-  if (deadline) next_row_chunk_bytes_ += sizeof(u64);
-  if (next_row_chunk_bytes_ < chunk_bytes) return;
-  next_row_chunk_ += 1;
-  next_row_chunk_bytes_ = 0;
+  next_entry_chunk_bytes_ += deleted
+                                 ? kKeyRecordHeaderBytes + key.size()
+                                 : bitcask::RecordLocation::unpack(packed_value_location).length;
+  if (deadline) next_entry_chunk_bytes_ += sizeof(u64);
+  if (next_entry_chunk_bytes_ < chunk_bytes) return;
+  next_entry_chunk_ += 1;
+  next_entry_chunk_bytes_ = 0;
 }
 
 bitcask::ReadStatus SnapshotSender::decode_hint_block(Bytes bytes, const bitcask::Store& store) {
   SNOWFLK_ASSERT(read_.offset + bytes.size() <= hints_[current_hint_index_].bytes);
-  rows_.clear();
+  buffered_hint_entries_.clear();
   keys_.clear();
-  rows_requested_ = rows_added_ = 0;
+  hint_entries_requested_ = hint_entries_added_ = 0;
   const bool decoded =
       !bytes.empty() &&
       decoder_.feed(
           bytes,
           [&](Bytes key, u64 packed_value_location) {
-            add_row(key, packed_value_location, store.io_chunk_bytes());
+            add_hint_entry(key, packed_value_location, store.io_chunk_bytes());
           },
           [&](Bytes state) { state_.assign(state); },
           [&](Bytes key, u64 deadline) {
-            add_row(key, bitcask::HintEncoder::kErased, store.io_chunk_bytes(), deadline);
+            add_hint_entry(key, bitcask::HintEncoder::kErased, store.io_chunk_bytes(), deadline);
           });
   // A hint chunk with a corrupt length looks unfinished at end of file, and hides later chunks.
   const bool at_end_of_file = read_.offset + bytes.size() == hints_[current_hint_index_].bytes;
@@ -175,49 +178,52 @@ bitcask::ReadStatus SnapshotSender::decode_hint_block(Bytes bytes, const bitcask
   if (at_end_of_file) {
     current_hint_index_ += 1;
     read_.offset = 0;
-    if (std::exchange(next_row_chunk_bytes_, 0) != 0) next_row_chunk_ += 1;
+    if (std::exchange(next_entry_chunk_bytes_, 0) != 0) next_entry_chunk_ += 1;
   }
   return bitcask::ReadStatus::handled;
 }
 
 void SnapshotSender::start_value_reads(const bitcask::Store& store, bitcask::Output out) {
-  for (; rows_requested_ < rows_.size() &&
-         rows_requested_ < rows_added_ + store.bounds().install_reads_max;
-       ++rows_requested_) {
-    Row& row = rows_[rows_requested_];
-    row.is_loaded = row.packed_value_location == bitcask::HintEncoder::kErased ||
-                    row.packed_value_location == bitcask::kCorruptValueLocation.pack();
-    if (row.is_loaded) continue;
-    const auto location = bitcask::RecordLocation::unpack(row.packed_value_location);
+  for (; hint_entries_requested_ < buffered_hint_entries_.size() &&
+         hint_entries_requested_ < hint_entries_added_ + store.bounds().install_reads_max;
+       ++hint_entries_requested_) {
+    HintEntry& entry = buffered_hint_entries_[hint_entries_requested_];
+    entry.is_loaded = entry.packed_value_location == bitcask::HintEncoder::kErased ||
+                      entry.packed_value_location == bitcask::kCorruptValueLocation.pack();
+    if (entry.is_loaded) continue;
+    const auto location = bitcask::RecordLocation::unpack(entry.packed_value_location);
     // A merge has removed the file, so a later hint file has a newer location for this key.
     if (!std::ranges::binary_search(data_file_numbers_, location.segment)) {
-      row.is_loaded = true;
-      row.key_bytes = SIZE_MAX;
+      entry.is_loaded = true;
+      entry.key_bytes = SIZE_MAX;
       continue;
     }
-    row.id = store.read_record(location, out);
+    entry.id = store.read_record(location, out);
   }
-  SNOWFLK_ASSERT(rows_requested_ - rows_added_ <= store.bounds().install_reads_max);
+  SNOWFLK_ASSERT(hint_entries_requested_ - hint_entries_added_ <= store.bounds().install_reads_max);
 }
 
 void SnapshotSender::add_values() {
   SNOWFLK_ASSERT(chunk_stage_ == ChunkStage::loading);
-  SNOWFLK_ASSERT(rows_requested_ <= rows_.size());
-  for (; rows_added_ < rows_requested_ && rows_[rows_added_].is_loaded &&
-         rows_[rows_added_].part == current_chunk_;
-       ++rows_added_) {
-    Row& row = rows_[rows_added_];
-    if (row.key_bytes == SIZE_MAX) continue;
-    const bool deleted = row.packed_value_location == bitcask::HintEncoder::kErased;
-    const bool damaged = row.packed_value_location == bitcask::kCorruptValueLocation.pack();
-    encode({.key = Bytes{keys_}.subspan(row.row_key_offset, row.key_bytes),
-            .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{row.value},
+  SNOWFLK_ASSERT(hint_entries_requested_ <= buffered_hint_entries_.size());
+  for (; hint_entries_added_ < hint_entries_requested_ &&
+         buffered_hint_entries_[hint_entries_added_].is_loaded &&
+         buffered_hint_entries_[hint_entries_added_].part == current_chunk_;
+       ++hint_entries_added_) {
+    HintEntry& entry = buffered_hint_entries_[hint_entries_added_];
+    if (entry.key_bytes == SIZE_MAX) continue;
+    const bool deleted = entry.packed_value_location == bitcask::HintEncoder::kErased;
+    const bool damaged = entry.packed_value_location == bitcask::kCorruptValueLocation.pack();
+    encode({.key = Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes),
+            .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{entry.value},
             .damaged = damaged,
-            .deadline = row.deadline},
+            .deadline = entry.deadline},
            chunk_data_);
-    row.value = std::vector<std::byte>{};
+    entry.value = std::vector<std::byte>{};
   }
-  if ((rows_added_ < rows_.size() ? rows_[rows_added_].part : next_row_chunk_) > current_chunk_) {
+  if ((hint_entries_added_ < buffered_hint_entries_.size()
+           ? buffered_hint_entries_[hint_entries_added_].part
+           : next_entry_chunk_) > current_chunk_) {
     chunk_stage_ = ChunkStage::ready;
   }
 }
@@ -231,20 +237,20 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
     return decode_hint_block(
         bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{}, store);
   }
-  for (std::size_t at = rows_added_; at < rows_requested_; ++at) {
-    Row& row = rows_[at];
-    if (row.is_loaded || row.id != id) continue;
-    const auto location = bitcask::RecordLocation::unpack(row.packed_value_location);
+  for (std::size_t at = hint_entries_added_; at < hint_entries_requested_; ++at) {
+    HintEntry& entry = buffered_hint_entries_[at];
+    if (entry.is_loaded || entry.id != id) continue;
+    const auto location = bitcask::RecordLocation::unpack(entry.packed_value_location);
     const auto record = bytes ? store.check_record(location, *bytes)
                               : std::unexpected{bitcask::ReadFault::too_short};
     if (record) {
-      row.value.assign(record->value.begin(), record->value.end());
-      row.is_loaded = true;
+      entry.value.assign(record->value.begin(), record->value.end());
+      entry.is_loaded = true;
       return bitcask::ReadStatus::handled;
     }
-    const bitcask::ReadVerdict verdict = row.read_retries.on_failed_read(record.error());
+    const bitcask::ReadVerdict verdict = entry.read_retries.on_failed_read(record.error());
     if (verdict == bitcask::ReadVerdict::retry_read) {
-      row.id = store.read_record(location, out);
+      entry.id = store.read_record(location, out);
       return bitcask::ReadStatus::handled;
     }
     corrupt_record_location_ = location;
@@ -255,9 +261,10 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
 }
 
 bool SnapshotSender::corrupt_record_is_live(const bitcask::Keydir& keys) const {
-  return std::ranges::any_of(rows_, [&](const Row& row) {
-    if (row.is_loaded || row.packed_value_location != corrupt_record_location_.pack()) return false;
-    const auto slot = keys.find(Bytes{keys_}.subspan(row.row_key_offset, row.key_bytes));
+  return std::ranges::any_of(buffered_hint_entries_, [&](const HintEntry& entry) {
+    if (entry.is_loaded || entry.packed_value_location != corrupt_record_location_.pack())
+      return false;
+    const auto slot = keys.find(Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes));
     return slot && bitcask::Records::is_on_disk(*slot) &&
            bitcask::RecordLocation::unpack(*slot).is_same_record(corrupt_record_location_);
   });

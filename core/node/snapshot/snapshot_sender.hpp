@@ -63,8 +63,8 @@ class SnapshotSender {
   enum class ChunkStage : u8 { loading, ready, sent };
 
   /// One key from a hint file, and the read of its value.
-  struct Row {
-    std::size_t row_key_offset = 0;  // offset in `keys_`
+  struct HintEntry {
+    std::size_t key_buffer_offset = 0;  // offset in `keys_`
     std::size_t key_bytes = 0;
     u64 packed_value_location = 0;
     u64 part = 0;
@@ -73,13 +73,13 @@ class SnapshotSender {
     bitcask::ReadRetries read_retries{};
     bool is_loaded = false;
     std::vector<std::byte> value{};
-    SNOWFLK_STATE(row_key_offset, key_bytes, packed_value_location, part, deadline, id,
+    SNOWFLK_STATE(key_buffer_offset, key_bytes, packed_value_location, part, deadline, id,
                   read_retries, is_loaded, value);
   };
 
   void seek_to_chunk(u64 part);
-  void add_row(Bytes key, u64 packed_value_location, u64 chunk_bytes,
-               std::optional<u64> deadline = {});
+  void add_hint_entry(Bytes key, u64 packed_value_location, u64 chunk_bytes,
+                      std::optional<u64> deadline = {});
   void read_hint(const bitcask::Store& store, bitcask::Output out);
   bitcask::ReadStatus decode_hint_block(Bytes bytes, const bitcask::Store& store);
   void start_value_reads(const bitcask::Store& store, bitcask::Output out);
@@ -96,15 +96,16 @@ class SnapshotSender {
   bool hint_read_pending_ = false;
   bitcask::ReadRetries read_retries_;
   bitcask::HintDecoder decoder_;
-  std::vector<Row> rows_;
-  std::size_t rows_requested_ = 0;  // leading `rows_` whose value was requested or is not needed
-  std::size_t rows_added_ = 0;      // leading `rows_` already added to a chunk
+  std::vector<HintEntry> buffered_hint_entries_;
+  std::size_t hint_entries_requested_ =
+      0;  // leading `buffered_hint_entries_` whose value was requested or is not needed
+  std::size_t hint_entries_added_ = 0;  // leading `buffered_hint_entries_` already added to a chunk
   std::vector<std::byte> keys_;
   SnapshotStateSplitter state_;
   std::vector<std::byte> chunk_data_;
   std::optional<SnapshotStatePiece> piece_;  // set if the current chunk is a piece of the state
-  u64 next_row_chunk_ = 0;                   // chunk to which the next hint entry is assigned
-  u64 next_row_chunk_bytes_ = 0;             // bytes assigned to that chunk so far
+  u64 next_entry_chunk_ = 0;                 // chunk to which the next hint entry is assigned
+  u64 next_entry_chunk_bytes_ = 0;           // bytes assigned to that chunk so far
   u64 current_chunk_ = 0;                    // number of the current chunk
   ChunkStage chunk_stage_ = ChunkStage::loading;
   bool is_last_chunk_ = false;  // the current chunk is the final one
@@ -112,10 +113,11 @@ class SnapshotSender {
   Instant last_follower_contact_;
   bitcask::RecordLocation corrupt_record_location_;
   SNOWFLK_STATE(recipient_, index_, bytes_, transfer_started_at_, hints_, data_file_numbers_,
-                current_hint_index_, read_, hint_read_pending_, read_retries_, decoder_, rows_,
-                rows_requested_, rows_added_, keys_, state_, chunk_data_, piece_, next_row_chunk_,
-                next_row_chunk_bytes_, current_chunk_, chunk_stage_, is_last_chunk_,
-                resend_chunk_at_, last_follower_contact_, corrupt_record_location_);
+                current_hint_index_, read_, hint_read_pending_, read_retries_, decoder_,
+                buffered_hint_entries_, hint_entries_requested_, hint_entries_added_, keys_, state_,
+                chunk_data_, piece_, next_entry_chunk_, next_entry_chunk_bytes_, current_chunk_,
+                chunk_stage_, is_last_chunk_, resend_chunk_at_, last_follower_contact_,
+                corrupt_record_location_);
 };
 
 }  // namespace snowflk::node

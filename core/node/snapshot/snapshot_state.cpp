@@ -34,7 +34,8 @@ void append_extension(const raft::Configured* configured, const DirectoryTable& 
   std::vector<std::byte> members;
   std::vector<std::byte> saved_sessions;
   if (configured != nullptr) configured->configuration.encode(configuration);
-  if (table.has_membership_changed()) bitcask::encode_known_directories(table.rows, members);
+  if (table.has_membership_changed())
+    bitcask::encode_known_directories(table.known_directories, members);
   sessions.save(saved_sessions);
   trace::encode(
       EncodedSnapshotExtension{.configured = configured != nullptr ? configured->index : LogIndex{},
@@ -53,13 +54,16 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
   const auto expiries = has_expiry_section ? trace::decode<SavedExpiries>(bytes) : SavedExpiries{};
   if (!expiries || has_expiry_section != (expiries->count != 0)) return std::nullopt;
   if (!encoded || !bytes.empty() || encoded->configured > state.index) return std::nullopt;
-  auto rows = bitcask::decode_known_directories(encoded->members);
+  auto known_directories = bitcask::decode_known_directories(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
-  if (!rows || !sessions || rows->empty() != (encoded->as_of_term == Term{})) return std::nullopt;
-  SnapshotExtension extension{
-      .table = {.as_of = state.as_of, .as_of_term = encoded->as_of_term, .rows = *std::move(rows)},
-      .sessions = *std::move(sessions),
-      .expiries = *expiries};
+  if (!known_directories || !sessions ||
+      known_directories->empty() != (encoded->as_of_term == Term{}))
+    return std::nullopt;
+  SnapshotExtension extension{.table = {.as_of = state.as_of,
+                                        .as_of_term = encoded->as_of_term,
+                                        .known_directories = *std::move(known_directories)},
+                              .sessions = *std::move(sessions),
+                              .expiries = *expiries};
   if (encoded->configured == LogIndex{}) return extension;
   auto configuration = raft::Configuration::decode(encoded->configuration);
   if (!configuration) return std::nullopt;

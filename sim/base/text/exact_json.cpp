@@ -68,31 +68,32 @@ class ExactJsonBuilder {
 
  private:
   void record_line() {
-    if (element_lines_ != nullptr && open_.size() == 1) element_lines_->push_back(position_.line);
+    if (element_lines_ != nullptr && open_containers_.size() == 1)
+      element_lines_->push_back(position_.line);
   }
   bool scalar(Json value) {
     record_line();
     return add(std::move(value));
   }
   bool open(Json::value_t type) {
-    if (open_.size() == kJsonDepthMax) return fail(Kind::too_deep, {});
+    if (open_containers_.size() == kJsonDepthMax) return fail(Kind::too_deep, {});
     record_line();
-    open_.emplace_back(type);
+    open_containers_.emplace_back(type);
     return true;
   }
   bool close() {
-    Json value = std::move(open_.back());
-    open_.pop_back();
+    Json value = std::move(open_containers_.back());
+    open_containers_.pop_back();
     return add(std::move(value));
   }
   bool add(Json value) {
-    if (open_.empty()) {
+    if (open_containers_.empty()) {
       root_ = std::move(value);
-    } else if (open_.back().is_array()) {
-      open_.back().push_back(std::move(value));
+    } else if (open_containers_.back().is_array()) {
+      open_containers_.back().push_back(std::move(value));
     } else {
       const auto [member, is_new] =
-          open_.back().get_ref<Json::object_t&>().try_emplace(keys_.back());
+          open_containers_.back().get_ref<Json::object_t&>().try_emplace(keys_.back());
       if (!is_new && dump_exact_json(member->second) != dump_exact_json(value)) {
         return fail(Kind::conflicting_key, keys_.back());
       }
@@ -109,8 +110,8 @@ class ExactJsonBuilder {
   Json& root_;
   const LinePosition& position_;
   std::vector<u64>* element_lines_;
-  std::vector<Json> open_;         // unfinished containers, the innermost last
-  std::vector<std::string> keys_;  // keys of the object members being parsed
+  std::vector<Json> open_containers_;  // unfinished containers, the innermost last
+  std::vector<std::string> keys_;      // keys of the object members being parsed
   ExactJsonError error_;
 };
 

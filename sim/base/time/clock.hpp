@@ -53,11 +53,11 @@ class Clock {
   [[nodiscard]] VirtualTime when(Instant deadline, VirtualTime from) const {
     if (deadline == kNever) return kEndOfTime;
     if (monotonic(from) >= deadline) return from;
-    const i64 ahead =
+    const i64 ns_until_deadline =
         (deadline - base_reading_).value;  // positive: monotonic(from) >= base_reading_
     const i64 rate = kMillion + drift_ppm_;
-    VirtualTime at =
-        base_virtual_time_ + Duration{ahead / rate * kMillion + ahead % rate * kMillion / rate};
+    VirtualTime at = base_virtual_time_ + Duration{ns_until_deadline / rate * kMillion +
+                                                   ns_until_deadline % rate * kMillion / rate};
     while (monotonic(at) < deadline) at.value += 1;
     while (at > from && monotonic(VirtualTime{at.value - 1}) >= deadline) at.value -= 1;
     return at;

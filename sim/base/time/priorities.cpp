@@ -24,20 +24,20 @@ Priorities::Priorities(u64 seed, u32 nodes, const PriorityOptions& options)
 }
 
 // Links first, then seven lanes for each node, then four for the whole world.
-u32 Priorities::lane_of(const ScheduledEvent& pending) const {
-  const u32 node = pending.node == 0 ? 0 : pending.node - 1;
+u32 Priorities::lane_of(const ScheduledEvent& scheduled_event) const {
+  const u32 node = scheduled_event.node == 0 ? 0 : scheduled_event.node - 1;
   const u32 links = nodes_ * (nodes_ - 1);
   const auto node_lane = [&](u32 lane_group) { return links + lane_group * nodes_ + node; };
   const u32 first_global_lane = node_lane(7) - node;
-  switch (pending.kind) {
+  switch (scheduled_event.kind) {
     case EventKind::datagram: {
-      SNOWFLK_ASSERT(pending.peer != 0);
-      const u32 from = pending.peer - 1U;
+      SNOWFLK_ASSERT(scheduled_event.peer != 0);
+      const u32 from = scheduled_event.peer - 1U;
       return from * (nodes_ - 1) + (node > from ? node - 1 : node);
     }
     case EventKind::wake:
     case EventKind::scripted_input: return node_lane(0);
-    case EventKind::disk_done: return node_lane(pending.argument == 0 ? 1 : 2);
+    case EventKind::disk_done: return node_lane(scheduled_event.argument == 0 ? 1 : 2);
     case EventKind::read_done: return node_lane(3);
     case EventKind::stream_message:
     case EventKind::stream_up:

@@ -36,7 +36,7 @@ class Priorities {
  public:
   Priorities(u64 seed, u32 nodes, const PriorityOptions& options);
 
-  [[nodiscard]] u32 lane_of(const ScheduledEvent& pending) const;
+  [[nodiscard]] u32 lane_of(const ScheduledEvent& scheduled_event) const;
   [[nodiscard]] u64 priority_of(u32 lane) const { return priority_by_lane_[lane]; }
   [[nodiscard]] Duration window() const { return options_.window; }
   /// Call before running `lane`. Returns true if this is a change point, which lowers the lane's

@@ -4,13 +4,13 @@
 
 namespace snowflk::sim {
 
-void Schedule::push_to_heap(const ScheduledEvent& pending) {
-  heap_.push_back(pending);
+void Schedule::push_to_heap(const ScheduledEvent& scheduled_event) {
+  heap_.push_back(scheduled_event);
   std::push_heap(heap_.begin(), heap_.end(), RunsLater{});
 }
 
 void Schedule::flush_front_to_heap() {
-  for (const ScheduledEvent& pending : front_) push_to_heap(pending);
+  for (const ScheduledEvent& scheduled_event : front_) push_to_heap(scheduled_event);
   front_.clear();
 }
 
@@ -18,43 +18,44 @@ void Schedule::disable_delays() {
   wake_delay_max_ = 0;
   if (std::exchange(tick_, 0) == 0) return;
   flush_front_to_heap();
-  for (ScheduledEvent& pending : heap_) {
-    if (pending.tie_breaker == 0 || pending.at <= now_) continue;
-    pending.at =
-        std::clamp(VirtualTime{static_cast<i64>(pending.tie_breaker - 1)}, now_, pending.at);
+  for (ScheduledEvent& scheduled_event : heap_) {
+    if (scheduled_event.tie_breaker == 0 || scheduled_event.at <= now_) continue;
+    scheduled_event.at = std::clamp(VirtualTime{static_cast<i64>(scheduled_event.tie_breaker - 1)},
+                                    now_, scheduled_event.at);
   }
   std::ranges::make_heap(heap_, RunsLater{});
 }
 
 void Schedule::cancel(EventKind kind) {
   flush_front_to_heap();
-  std::erase_if(heap_, [&](const ScheduledEvent& pending) { return pending.kind == kind; });
+  std::erase_if(
+      heap_, [&](const ScheduledEvent& scheduled_event) { return scheduled_event.kind == kind; });
   std::ranges::make_heap(heap_, RunsLater{});
 }
 
 void Schedule::refill_front() {
   const auto count = static_cast<std::ptrdiff_t>(std::min(kEarliestEventsMin, heap_.size()));
-  for (std::ptrdiff_t taken = 0; taken < count; ++taken) {
-    std::pop_heap(heap_.begin(), heap_.end() - taken, RunsLater{});
+  for (std::ptrdiff_t popped_count = 0; popped_count < count; ++popped_count) {
+    std::pop_heap(heap_.begin(), heap_.end() - popped_count, RunsLater{});
   }
   front_.insert(front_.begin(), heap_.end() - count, heap_.end());
   heap_.erase(heap_.end() - count, heap_.end());
 }
 
-void Schedule::insert(ScheduledEvent& pending) {
-  SNOWFLK_ASSERT(pending.at >= now_);
-  pending.sequence = ++sequence_;
+void Schedule::insert(ScheduledEvent& scheduled_event) {
+  SNOWFLK_ASSERT(scheduled_event.at >= now_);
+  scheduled_event.sequence = ++sequence_;
   if (front_.size() == kEarliestEventsMax) {
     for (std::size_t at = 0; at < kEarliestEventsMin; ++at) push_to_heap(front_[at]);
     front_.erase(front_.begin(), front_.begin() + kEarliestEventsMin);
   }
-  if (priorities_ || (!heap_.empty() && RunsLater{}(pending, heap_.front()))) {
-    return push_to_heap(pending);
+  if (priorities_ || (!heap_.empty() && RunsLater{}(scheduled_event, heap_.front()))) {
+    return push_to_heap(scheduled_event);
   }
   std::size_t at = front_.size();
   front_.emplace_back();
-  for (; at > 0 && RunsLater{}(pending, front_[at - 1]); --at) front_[at] = front_[at - 1];
-  front_[at] = pending;
+  for (; at > 0 && RunsLater{}(scheduled_event, front_[at - 1]); --at) front_[at] = front_[at - 1];
+  front_[at] = scheduled_event;
 }
 
 // The index of the next event in the heap. Events of push_immediate() that are due go first; then
@@ -63,12 +64,12 @@ std::size_t Schedule::next_index_by_priority(VirtualTime latest) const {
   std::optional<std::size_t> chosen;
   std::pair<bool, u64> best;
   for (std::size_t at = 0; at < heap_.size(); ++at) {
-    const ScheduledEvent& pending = heap_[at];
-    if (pending.at > latest) continue;
-    const std::pair rank{is_immediate(pending),
-                         priorities_->priority_of(priorities_->lane_of(pending))};
+    const ScheduledEvent& scheduled_event = heap_[at];
+    if (scheduled_event.at > latest) continue;
+    const std::pair rank{is_immediate(scheduled_event),
+                         priorities_->priority_of(priorities_->lane_of(scheduled_event))};
     if (chosen && rank < best) continue;
-    if (chosen && rank == best && RunsLater{}(pending, heap_[*chosen])) continue;
+    if (chosen && rank == best && RunsLater{}(scheduled_event, heap_[*chosen])) continue;
     chosen = at;
     best = rank;
   }
@@ -87,14 +88,14 @@ ScheduledEvent Schedule::pop_by_priority(VirtualTime limit) {
   while (priorities_->apply_change_point(priorities_->lane_of(heap_[chosen]))) {
     chosen = next_index_by_priority(latest);
   }
-  const ScheduledEvent pending = heap_[chosen];
+  const ScheduledEvent scheduled_event = heap_[chosen];
   heap_[chosen] = heap_.back();
   heap_.pop_back();
   std::make_heap(heap_.begin(), heap_.end(), RunsLater{});
-  now_ = std::max(now_, pending.at);
+  now_ = std::max(now_, scheduled_event.at);
   priorities_->count_step();
   if (priorities_->is_exhausted()) priorities_.reset();
-  return pending;
+  return scheduled_event;
 }
 
 }  // namespace snowflk::sim

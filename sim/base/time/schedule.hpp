@@ -65,22 +65,23 @@ class Schedule {
 
   /// Queues an event and assigns its tie-breaker and sequence number. REQUIRES: pending.at >=
   /// now().
-  void push(ScheduledEvent pending) {
-    pending.tie_breaker = tie_breaker_prng_.next() | 1;
-    if (wake_delay_max_ > 0 && pending.kind == EventKind::wake) {
-      pending.at.value += static_cast<i64>(pending.tie_breaker >> 1) % wake_delay_max_;
+  void push(ScheduledEvent scheduled_event) {
+    scheduled_event.tie_breaker = tie_breaker_prng_.next() | 1;
+    if (wake_delay_max_ > 0 && scheduled_event.kind == EventKind::wake) {
+      scheduled_event.at.value +=
+          static_cast<i64>(scheduled_event.tie_breaker >> 1) % wake_delay_max_;
     }
     if (tick_ != 0) {  // Events rounded to the same tick keep their original order.
-      pending.tie_breaker = static_cast<u64>(pending.at.value) + 1;
-      pending.at.value = (pending.at.value + tick_ - 1) / tick_ * tick_;
+      scheduled_event.tie_breaker = static_cast<u64>(scheduled_event.at.value) + 1;
+      scheduled_event.at.value = (scheduled_event.at.value + tick_ - 1) / tick_ * tick_;
     }
-    insert(pending);
+    insert(scheduled_event);
   }
   /// Schedules an event ahead of all `push()` events at the same instant, in FIFO order. Used for
   /// deferred and scripted events. REQUIRES: pending.at >= now().
-  void push_immediate(ScheduledEvent pending) {
-    pending.tie_breaker = 0;
-    insert(pending);
+  void push_immediate(ScheduledEvent scheduled_event) {
+    scheduled_event.tie_breaker = 0;
+    insert(scheduled_event);
   }
   /// Applies `ClockOptions::tick` and `ClockOptions::wake_delay_max` to later `push()` calls.
   void set_delays(Duration tick, Duration wake_delay_max) {
@@ -103,10 +104,10 @@ class Schedule {
     SNOWFLK_ASSERT(!empty());
     if (priorities_) return pop_by_priority(limit);
     if (front_.size() < kEarliestEventsMin) refill_front();
-    const ScheduledEvent pending = front_.back();
+    const ScheduledEvent scheduled_event = front_.back();
     front_.pop_back();
-    now_ = std::max(now_, pending.at);
-    return pending;
+    now_ = std::max(now_, scheduled_event.at);
+    return scheduled_event;
   }
   [[nodiscard]] bool empty() const { return front_.empty() && heap_.empty(); }
   /// Whether an event that push_immediate() scheduled for this instant is still to come.
@@ -125,12 +126,12 @@ class Schedule {
   [[nodiscard]] std::size_t size() const { return front_.size() + heap_.size(); }
   /// All events that are scheduled now, in their order.
   [[nodiscard]] std::vector<ScheduledEvent> events_in_order() const {
-    std::vector<ScheduledEvent> pending = heap_;
-    pending.insert(pending.end(), front_.begin(), front_.end());
-    std::ranges::sort(pending, [](const ScheduledEvent& a, const ScheduledEvent& b) {
+    std::vector<ScheduledEvent> scheduled_event = heap_;
+    scheduled_event.insert(scheduled_event.end(), front_.begin(), front_.end());
+    std::ranges::sort(scheduled_event, [](const ScheduledEvent& a, const ScheduledEvent& b) {
       return RunsLater{}(b, a);
     });
-    return pending;
+    return scheduled_event;
   }
   /// Reseeds the tie-breaker (`Prng::fork`).
   void fork(u64 number) { tie_breaker_prng_.fork(number); }
@@ -145,10 +146,10 @@ class Schedule {
   template <class Predicate>
   void shift(Duration delta, Predicate predicate) {
     flush_front_to_heap();
-    for (ScheduledEvent& pending : heap_) {
-      if (!predicate(pending)) continue;
-      pending.at = pending.at + delta;
-      SNOWFLK_ASSERT(pending.at >= now_);
+    for (ScheduledEvent& scheduled_event : heap_) {
+      if (!predicate(scheduled_event)) continue;
+      scheduled_event.at = scheduled_event.at + delta;
+      SNOWFLK_ASSERT(scheduled_event.at >= now_);
     }
     std::ranges::make_heap(heap_, RunsLater{});
   }
@@ -156,8 +157,8 @@ class Schedule {
   template <class Predicate>
   void make_due_now(Predicate predicate) {
     flush_front_to_heap();
-    for (ScheduledEvent& pending : heap_) {
-      if (predicate(pending)) pending.at = now_;
+    for (ScheduledEvent& scheduled_event : heap_) {
+      if (predicate(scheduled_event)) scheduled_event.at = now_;
     }
     std::ranges::make_heap(heap_, RunsLater{});
   }
@@ -172,8 +173,8 @@ class Schedule {
 
  private:
   /// Returns true if the event was scheduled by push_immediate() and is due.
-  [[nodiscard]] bool is_immediate(const ScheduledEvent& pending) const {
-    return pending.tie_breaker == 0 && pending.at <= now_;
+  [[nodiscard]] bool is_immediate(const ScheduledEvent& scheduled_event) const {
+    return scheduled_event.tie_breaker == 0 && scheduled_event.at <= now_;
   }
   ScheduledEvent pop_by_priority(VirtualTime limit);
   [[nodiscard]] std::size_t next_index_by_priority(VirtualTime latest) const;
@@ -181,8 +182,8 @@ class Schedule {
   static constexpr std::size_t kEarliestEventsMin = 12;
   static constexpr std::size_t kEarliestEventsMax = 48;
   void refill_front();
-  void insert(ScheduledEvent& pending);
-  void push_to_heap(const ScheduledEvent& pending);
+  void insert(ScheduledEvent& scheduled_event);
+  void push_to_heap(const ScheduledEvent& scheduled_event);
   void flush_front_to_heap();
   /// A functor, so that the heap algorithms can inline the comparison.
   struct RunsLater {

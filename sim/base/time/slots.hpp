@@ -39,7 +39,7 @@ class Slots {
     return values_[slot];
   }
   [[nodiscard]] std::size_t in_use() const { return values_.size() - free_.size(); }
-  [[nodiscard]] std::vector<u64> taken() const {
+  [[nodiscard]] std::vector<u64> slots_in_use() const {
     std::vector<bool> is_free(values_.size());
     for (const u64 slot : free_) is_free[slot] = true;
     std::vector<u64> slots;

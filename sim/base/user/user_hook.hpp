@@ -13,7 +13,7 @@ class UserHook {
  public:
   struct RunningCallback {
     const char* volatile place = nullptr;  // null if no callback is running
-    volatile u64 begun = 0;                // number of callbacks started
+    volatile u64 callbacks_started = 0;    // number of callbacks started
   };
   static RunningCallback& running() {
     static RunningCallback instance;
@@ -32,7 +32,7 @@ class UserHook {
 
  private:
   static void begin(const char* place) {
-    running().begun = running().begun + 1;
+    running().callbacks_started = running().callbacks_started + 1;
     running().place = place;
   }
 

@@ -38,26 +38,26 @@ HistoryVerdict check_client_history(const History& history, const CommittedLog& 
     was_waived |= is_waived;
     return is_waived;
   };
-  HistoryVerdict combined{.finding =
-                              check_against_log(history, log, preloaded_entry_count, note_waived)};
-  if (preloaded_entry_count > 0) return combined;
+  HistoryVerdict history_verdict{
+      .finding = check_against_log(history, log, preloaded_entry_count, note_waived)};
+  if (preloaded_entry_count > 0) return history_verdict;
   const LinearVerdict verdict = check_linearizable(history, limits);
-  combined.search_hit_limit = verdict.linearizability == Linearizability::undecided;
-  if (combined.finding) {
-    combined.finding->sentence = combined_verdict_message(*combined.finding, verdict);
+  history_verdict.search_hit_limit = verdict.linearizability == Linearizability::undecided;
+  if (history_verdict.finding) {
+    history_verdict.finding->sentence = combined_verdict_message(*history_verdict.finding, verdict);
   } else if (verdict.linearizability == Linearizability::not_linearizable) {
-    combined.finding = violation_of(
+    history_verdict.finding = violation_of(
         "linearizability",
         verdict.sentence + (was_waived ? ""
                                        : ". The log-based check disagrees: the committed log is "
                                          "consistent with every operation"),
         std::string{kFoundOnlyBySearchRule});
   }
-  if (combined.finding) {
-    std::vector<OperationId>& operations = combined.finding->site.operations;
+  if (history_verdict.finding) {
+    std::vector<OperationId>& operations = history_verdict.finding->site.operations;
     operations.insert(operations.end(), verdict.operations.begin(), verdict.operations.end());
   }
-  return combined;
+  return history_verdict;
 }
 
 }  // namespace snowflk::sim

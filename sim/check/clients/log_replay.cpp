@@ -48,20 +48,21 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   if (command->keeps_ttl && payload_hash(words_, scratch_)) {
     hash_without_keep_ttl = hash64(kv::key_value_type().make()->downgrade_command(scratch_, 0), 0);
   }
-  const u32 found = find_or_add_class(hash_without_keep_ttl, *command);
-  if (hash_without_keep_ttl != *hash) keep_ttl_hashes_.find_or_add(*hash, found);
-  if (!command->reads_only()) payload_classes_[found].operations.push_back(id);
+  const u32 class_index = find_or_add_class(hash_without_keep_ttl, *command);
+  if (hash_without_keep_ttl != *hash) keep_ttl_hashes_.find_or_add(*hash, class_index);
+  if (!command->reads_only()) payload_classes_[class_index].operations.push_back(id);
 }
 
 /// Copies the `command.words` array but not the strings, which must outlive the replay.
 u32 LogReplay::find_or_add_class(u64 hash, const Command& command) {
-  const u32 found = class_by_hash_.find_or_add(hash, static_cast<u32>(payload_classes_.size()));
-  if (found < payload_classes_.size()) return found;
+  const u32 class_index =
+      class_by_hash_.find_or_add(hash, static_cast<u32>(payload_classes_.size()));
+  if (class_index < payload_classes_.size()) return class_index;
   PayloadClass& new_class = payload_classes_.emplace_back();
   new_class.words.assign(command.words.begin(), command.words.end());
   new_class.command = command;
   new_class.command.words = new_class.words;
-  return found;
+  return class_index;
 }
 
 bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
@@ -70,20 +71,24 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 keep_ttl_class = keep_ttl_hashes_.find(entry.payload_hash);
-    const u32 found = keep_ttl_class != HashIndex::kNone ? keep_ttl_class
-                                                         : class_by_hash_.find(entry.payload_hash);
-    const bool is_client_command = found != HashIndex::kNone;
+    const u32 class_index = keep_ttl_class != HashIndex::kNone
+                                ? keep_ttl_class
+                                : class_by_hash_.find(entry.payload_hash);
+    const bool is_client_command = class_index != HashIndex::kNone;
     if (!is_client_command && entry.payload_hash != kNoOp) return false;
-    if (is_client_command) payload_classes_[found].command.keeps_ttl = found == keep_ttl_class;
+    if (is_client_command)
+      payload_classes_[class_index].command.keeps_ttl = class_index == keep_ttl_class;
     // A WATCH is checked as a read, even if it went through the log.
     class_by_entry_.push_back(
-        is_client_command && !payload_classes_[found].command.reads_only() ? found : kNoClass);
+        is_client_command && !payload_classes_[class_index].command.reads_only() ? class_index
+                                                                                 : kNoClass);
     entry_timestamps_.push_back(entry.time.value);
     if (entry.version >= kv::WatchTable::kExactTrackingMinVersion) {
       model_.set_exact_watch_limit(log.bounds().changed_keys_max);
     }
     model_.begin_entry(entry.time.value);
-    replies_.emplace_back(is_client_command ? model_.apply(payload_classes_[found].command) : "");
+    replies_.emplace_back(is_client_command ? model_.apply(payload_classes_[class_index].command)
+                                            : "");
     record_versions();
     key_counts_.push_back(model_.map().size());
   }
@@ -150,9 +155,9 @@ void LogReplay::append_read_reply(const Read& read, u64 entries, std::string& re
 }
 
 std::span<const LogReplay::Version> LogReplay::versions(std::string_view key) const {
-  const auto found = versions_.find(key);
-  if (found == versions_.end()) return {};
-  return found->second;
+  const auto class_index = versions_.find(key);
+  if (class_index == versions_.end()) return {};
+  return class_index->second;
 }
 
 }  // namespace snowflk::sim

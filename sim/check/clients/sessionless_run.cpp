@@ -207,10 +207,10 @@ SessionlessRun::SessionlessRun(const History& history, const CommittedLog& log,
   log_ = log;
   if (service.type() != nullptr) {
     TypedReplay replay{*history_, service, TypedReplay::ReloadMode::without_reloads};
-    sessions_ = unwrap_session_entries(session_entries, options.node, replay, *log_);
+    session_counts_ = unwrap_session_entries(session_entries, options.node, replay, *log_);
   } else {
     LogReplay replay{*history_, preloaded_entry_count};
-    sessions_ = unwrap_session_entries(session_entries, options.node, replay, *log_);
+    session_counts_ = unwrap_session_entries(session_entries, options.node, replay, *log_);
   }
 }
 

@@ -27,15 +27,16 @@ class SessionlessRun {
   /// The number of open sessions and the total size in bytes of their cached replies.
   using SessionCount = std::pair<u64, u64>;
   [[nodiscard]] SessionCount session_count_at_index(u64 entries) const {
-    return sessions_.empty() ? SessionCount{} : sessions_[entries];
+    return session_counts_.empty() ? SessionCount{} : session_counts_[entries];
   }
   [[nodiscard]] bool has_session_calls() const {
-    return std::ranges::any_of(
-        sessions_, [](const SessionCount& session_count) { return session_count.second != 0; });
+    return std::ranges::any_of(session_counts_, [](const SessionCount& session_count) {
+      return session_count.second != 0;
+    });
   }
 
  private:
-  std::vector<SessionCount> sessions_;
+  std::vector<SessionCount> session_counts_;
   const History& original_history_;
   const CommittedLog& original_log_;
   std::optional<History> history_;

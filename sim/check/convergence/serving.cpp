@@ -24,16 +24,16 @@ bool all_participants_follow(const World& world, NodeId leader) {
 
 }  // namespace
 
-ReadRound::ReadRound(const World& world)
-    : participants_(participant_count(world)),
+FinalReadRoundChecker::FinalReadRoundChecker(const World& world)
+    : participant_count_(participant_count(world)),
       leader_participates_(!world.leader().nobody() && is_participant(world, world.leader())),
       all_followed_leader_(all_participants_follow(world, world.leader())),
       term_(current_leader_term(world)),
       repair_count_(convergence_rules_of(world).repair_count(world)) {}
 
-Finding ReadRound::check(const World& world) const {
+Finding FinalReadRoundChecker::check(const World& world) const {
   if (world.options().safety_only || !leader_participates_ ||
-      participant_count(world) != participants_) {
+      participant_count(world) != participant_count_) {
     return std::nullopt;
   }
   const auto read = unanswered_read(world);
@@ -43,7 +43,7 @@ Finding ReadRound::check(const World& world) const {
                                   read->node.value, read->operation.value + 1));
 }
 
-bool ReadRound::saw_election_or_repair(const World& world) const {
+bool FinalReadRoundChecker::saw_election_or_repair(const World& world) const {
   return !all_followed_leader_ || current_leader_term(world) != term_ ||
          convergence_rules_of(world).repair_count(world) != repair_count_;
 }

@@ -8,9 +8,9 @@
 namespace snowflk::sim {
 
 /// Checks one round of final reads. Construct it when the round begins.
-class ReadRound {
+class FinalReadRoundChecker {
  public:
-  explicit ReadRound(const World& world);
+  explicit FinalReadRoundChecker(const World& world);
 
   /// REQUIRES: the cluster is quiescent again.
   [[nodiscard]] Finding check(const World& world) const;
@@ -18,7 +18,7 @@ class ReadRound {
   [[nodiscard]] bool saw_election_or_repair(const World& world) const;
 
  private:
-  u32 participants_;
+  u32 participant_count_;
   bool leader_participates_;
   bool all_followed_leader_;
   Term term_;

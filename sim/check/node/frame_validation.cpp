@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-std::string text_of_fault(std::optional<wire::FrameFault> fault) {
+std::string describe_frame_outcome(std::optional<wire::FrameFault> fault) {
   return fault ? "refused it (" + std::string{name_of(*fault)} + ")" : "accepted it";
 }
 
@@ -26,7 +26,7 @@ std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& 
   const auto make_violation = [&](ViolatedProperty property, const std::string& what,
                                   const char* suffix = "") {
     return violation_of(property, sender + " sent " + receiver + " a frame " + what + ", and " +
-                                      receiver + " " + text_of_fault(fault) + suffix);
+                                      receiver + " " + describe_frame_outcome(fault) + suffix);
   };
   if (!versions_compatible(frame.ahead, 0)) {
     if (fault == wire::FrameFault::version) return std::nullopt;

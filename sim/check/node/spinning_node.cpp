@@ -12,9 +12,9 @@ Violation spinning_violation(const StepView& view, const std::string& symptom) {
 
 }  // namespace
 
-Finding SpinningNode::observe(const StepView& view) {
-  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
-  StepRate& activity = nodes_[view.node.value - 1];
+Finding SpinningNodeChecker::observe(const StepView& view) {
+  if (step_rates_.size() < view.node.value) step_rates_.resize(view.node.value);
+  StepRate& activity = step_rates_[view.node.value - 1];
   if (view.at - activity.input_window_start > kRateWindow) {
     activity.input_window_start = view.at;
     activity.inputs = 0;

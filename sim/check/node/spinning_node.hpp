@@ -11,7 +11,7 @@
 
 namespace snowflk::sim {
 
-class SpinningNode {
+class SpinningNodeChecker {
  public:
   /// A node is spinning if it wakes more often than this within kRateWindow without making
   /// progress. A node that is merely busy also requests immediate wake-ups, but applies something
@@ -32,7 +32,7 @@ class SpinningNode {
     LogIndex applied;
     u64 task = 0;
   };
-  std::vector<StepRate> nodes_;  // indexed by node id - 1
+  std::vector<StepRate> step_rates_;  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

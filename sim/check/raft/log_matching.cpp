@@ -51,38 +51,38 @@ Finding LogMatching::check_appended_range(const StepView& view, LogIndex first, 
 Finding LogMatching::check_entry(const StepView& view, LogIndex index) {
   const raft::EntryInfo& info = view.log->entry(index);
   const Term previous = view.log->term_at(index.previous());
-  EntryRecord& known_entry = find_or_add_record(index, info.term);
-  if (known_entry.node.nobody()) {
-    known_entry.node = view.node;
-    known_entry.previous_term = previous;
-    known_entry.size = info.size;
-    known_entry.kind = info.kind;
+  EntryRecord& entry_record = find_or_add_record(index, info.term);
+  if (entry_record.node.nobody()) {
+    entry_record.node = view.node;
+    entry_record.previous_term = previous;
+    entry_record.size = info.size;
+    entry_record.kind = info.kind;
     return std::nullopt;
   }
-  if (known_entry.previous_term != previous) {
-    return violation(view, index, info.term, known_entry.node,
+  if (entry_record.previous_term != previous) {
+    return violation(view, index, info.term, entry_record.node,
                      "the entries before it are of terms " +
-                         std::to_string(known_entry.previous_term.value) + " and " +
+                         std::to_string(entry_record.previous_term.value) + " and " +
                          std::to_string(previous.value));
   }
-  if (known_entry.size != info.size || known_entry.kind != info.kind) {
-    return violation(view, index, info.term, known_entry.node,
-                     "with different kinds or sizes: " + std::to_string(known_entry.size) +
+  if (entry_record.size != info.size || entry_record.kind != info.kind) {
+    return violation(view, index, info.term, entry_record.node,
+                     "with different kinds or sizes: " + std::to_string(entry_record.size) +
                          " and " + std::to_string(info.size) + " bytes");
   }
   return std::nullopt;
 }
 
 Finding LogMatching::check_applied(const StepView& view, const node::Applied& applied) {
-  EntryRecord& known_entry = find_or_add_record(applied.index, applied.term);
-  if (known_entry.node.nobody()) known_entry.node = view.node;
-  if (!known_entry.applied) {
-    known_entry.applied = true;
-    known_entry.payload_hash = applied.payload_hash;
+  EntryRecord& entry_record = find_or_add_record(applied.index, applied.term);
+  if (entry_record.node.nobody()) entry_record.node = view.node;
+  if (!entry_record.applied) {
+    entry_record.applied = true;
+    entry_record.payload_hash = applied.payload_hash;
     return std::nullopt;
   }
-  if (known_entry.payload_hash == applied.payload_hash) return std::nullopt;
-  return violation(view, applied.index, applied.term, known_entry.node, "with different payloads");
+  if (entry_record.payload_hash == applied.payload_hash) return std::nullopt;
+  return violation(view, applied.index, applied.term, entry_record.node, "with different payloads");
 }
 
 LogMatching::EntryRecord& LogMatching::find_or_add_record(LogIndex index, Term term) {

@@ -29,7 +29,7 @@ spec::Role role_of(const StepView& view) {
   return spec::Role::follower;
 }
 
-struct TrustedEvents {
+struct TrustedTraceEvents {
   bool started = false;
   // the received frame was rejected: corrupt, invalid or from an unknown node
   bool frame_rejected = false;
@@ -37,8 +37,8 @@ struct TrustedEvents {
   LogIndex received_snapshot_index;  // last index of a snapshot received from the leader, or 0
 };
 
-TrustedEvents trusted_events_of(const StepView& view) {
-  TrustedEvents events;
+TrustedTraceEvents trusted_events_of(const StepView& view) {
+  TrustedTraceEvents events;
   for_each_event(
       view, [&](const node::Started&) { events.started = true; },
       [&](const node::Restored& e) { events.restored_snapshot_index = e.index; },
@@ -198,9 +198,9 @@ void StepMapper::on_request_vote(const std::optional<raft::RequestVote>& request
     return record_action(Action::handle_request_vote_request, candidate,
                          server_.grant_vote(candidate, end));
   }
-  const bool free_to_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
+  const bool may_grant_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
   // Neither a denied vote nor a duplicate request changes any state.
-  if (votes || !is_current_term || !free_to_vote || end < server_.log_end()) {
+  if (votes || !is_current_term || !may_grant_vote || end < server_.log_end()) {
     record_action(Action::handle_request_vote_request, candidate, std::nullopt);
   }
 }
@@ -429,7 +429,8 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   SNOWFLK_ASSERT(view.node.value >= 1);
   SNOWFLK_ASSERT(view.node.value <= nodes_.size());
   NodeState& node = nodes_[view.node.value - 1];
-  const TrustedEvents events = view.events.empty() ? TrustedEvents{} : trusted_events_of(view);
+  const TrustedTraceEvents events =
+      view.events.empty() ? TrustedTraceEvents{} : trusted_events_of(view);
   if (node.received_snapshot_index == LogIndex{}) {
     node.received_snapshot_index = events.received_snapshot_index;
   }

@@ -65,14 +65,14 @@ Finding StateMachineSafety::on_committed(const StepView& view, LogIndex commit_i
   }
   for (LogIndex index = progress.commit_index.next(); index <= commit_index; index = index.next()) {
     const Term term = view.log->term_at(index);
-    Entry& known_entry = entry_at(index);
-    if (known_entry.term != Term{} && known_entry.term != term) {
+    Entry& entry_record = entry_at(index);
+    if (entry_record.term != Term{} && entry_record.term != term) {
       return violation(view, "committed " + entry_text(index, term) + ", where node " +
-                                 text_of(known_entry.committed_by) + " committed " +
-                                 entry_text(index, known_entry.term));
+                                 text_of(entry_record.committed_by) + " committed " +
+                                 entry_text(index, entry_record.term));
     }
-    if (known_entry.term == Term{}) known_entry.committed_by = view.node;
-    known_entry.term = term;
+    if (entry_record.term == Term{}) entry_record.committed_by = view.node;
+    entry_record.term = term;
   }
   progress.commit_index = commit_index;
   return std::nullopt;
@@ -92,25 +92,25 @@ Finding StateMachineSafety::on_applied(const StepView& view, const node::Applied
                                ", but its commit index is only " +
                                std::to_string(progress.commit_index.value));
   }
-  Entry& known_entry = entry_at(applied.index);
+  Entry& entry_record = entry_at(applied.index);
   // Without the node's log, on_committed() could not record the entry's term.
-  if (known_entry.term == Term{} && view.log == nullptr) {
-    known_entry.term = applied.term;
-    known_entry.committed_by = view.node;
+  if (entry_record.term == Term{} && view.log == nullptr) {
+    entry_record.term = applied.term;
+    entry_record.committed_by = view.node;
   }
-  if (known_entry.term != applied.term) {
+  if (entry_record.term != applied.term) {
     return violation(view, "applied " + entry_text(applied.index, applied.term) + ", where " +
-                               entry_text(applied.index, known_entry.term) + " is committed");
+                               entry_text(applied.index, entry_record.term) + " is committed");
   }
-  if (known_entry.applied_by.nobody()) {
-    known_entry.applied_by = view.node;
-    known_entry.payload_hash = applied.payload_hash;
+  if (entry_record.applied_by.nobody()) {
+    entry_record.applied_by = view.node;
+    entry_record.payload_hash = applied.payload_hash;
     return std::nullopt;
   }
-  if (known_entry.payload_hash == applied.payload_hash) return std::nullopt;
+  if (entry_record.payload_hash == applied.payload_hash) return std::nullopt;
   return violation(view, "applied " + entry_text(applied.index, applied.term) +
                              " with a payload that differs from that on node " +
-                             text_of(known_entry.applied_by));
+                             text_of(entry_record.applied_by));
 }
 
 Finding StateMachineSafety::on_truncated(const StepView& view, LogIndex from) const {

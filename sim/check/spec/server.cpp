@@ -19,9 +19,9 @@ u32 server_bit(NodeId node) { return 1U << (node.value - 1); }
 
 /// Formats a quorum count: "2 of 5", or "2 of 3 new and 1 of 3 old" in a joint configuration.
 [[gnu::cold]] std::string quorum_count_text(u32 servers, const Config& config) {
-  const auto count_text = [&](u32 set) {
-    return std::to_string(std::popcount(servers & set)) + " of " +
-           std::to_string(std::popcount(set));
+  const auto count_text = [&](u32 voter_mask) {
+    return std::to_string(std::popcount(servers & voter_mask)) + " of " +
+           std::to_string(std::popcount(voter_mask));
   };
   return config.outgoing == 0
              ? count_text(config.voters)
@@ -36,8 +36,8 @@ bool is_prefix(std::span<const Term> log, std::span<const Term> full_log) {
 }  // namespace
 
 bool Config::is_quorum(u32 servers) const {
-  const auto is_majority_of = [&](u32 set) {
-    return std::popcount(set & servers) * 2 > std::popcount(set);
+  const auto is_majority_of = [&](u32 voter_mask) {
+    return std::popcount(voter_mask & servers) * 2 > std::popcount(voter_mask);
   };
   return is_majority_of(voters) && (outgoing == 0 || is_majority_of(outgoing));
 }
@@ -157,14 +157,14 @@ GuardFailure Server::check_recovered_hard_state(const PersistedState& persisted)
     return "restarted in term " + decimal_text(persisted.current_term) +
            ", but the highest term it had seen is " + decimal_text(current_term_);
   }
-  if (persisted.current_term < reported_term_) {
+  if (persisted.current_term < highest_sent_term_) {
     return "restarted in term " + decimal_text(persisted.current_term) +
-           ", but had already sent messages of term " + decimal_text(reported_term_);
+           ", but had already sent messages of term " + decimal_text(highest_sent_term_);
   }
   const auto vote = votes_.find(persisted.current_term);
   const NodeId recorded_vote = vote == votes_.end() ? NodeId{} : vote->second;
   const bool vote_was_sent =
-      reported_vote_term_ == persisted.current_term && !recorded_vote.nobody();
+      last_sent_vote_term_ == persisted.current_term && !recorded_vote.nobody();
   if (vote_was_sent && persisted.voted_for.nobody()) {
     return "restarted without its vote for node " + decimal_text(recorded_vote) + " in term " +
            decimal_text(persisted.current_term) + ", which it had already sent";
@@ -221,7 +221,7 @@ GuardFailure Server::timeout() {
   voted_for_ = self_;
   role_ = Role::candidate;
   votes_granted_ = server_bit(self_);
-  candidacies_.insert_or_assign(current_term_, log_end());
+  log_end_by_candidacy_.insert_or_assign(current_term_, log_end());
   votes_.insert_or_assign(current_term_, self_);
   return std::nullopt;
 }
@@ -346,11 +346,11 @@ GuardFailure Server::advance_match(NodeId follower, LogIndex match) {
 }
 
 u32 Server::servers_with_entry(LogIndex index) const {
-  u32 holders = server_bit(self_);
+  u32 server_mask = server_bit(self_);
   for (std::size_t i = 0; i < server_count_; ++i) {
-    if (match_index_[i] >= index) holders |= 1U << i;
+    if (match_index_[i] >= index) server_mask |= 1U << i;
   }
-  return holders;
+  return server_mask;
 }
 
 LogIndex Server::quorum_index() const {
@@ -391,22 +391,22 @@ GuardFailure Server::check_sent_term(Term term) {
     return "sent a message of term " + decimal_text(term) + " while in term " +
            decimal_text(current_term_);
   }
-  reported_term_ = std::max(reported_term_, term);
+  highest_sent_term_ = std::max(highest_sent_term_, term);
   std::erase_if(truncations_,
                 [&](const Truncation& truncation) { return truncation.truncated_in_term < term; });
   return std::nullopt;
 }
 
 GuardFailure Server::check_sent_vote_request(Term term, const LogEnd& end) {
-  const auto candidacy = candidacies_.find(term);
-  if (candidacy == candidacies_.end()) {
+  const auto candidacy = log_end_by_candidacy_.find(term);
+  if (candidacy == log_end_by_candidacy_.end()) {
     return "asked for votes in term " + decimal_text(term) + " without being a candidate";
   }
   if (candidacy->second != end) {
     return "asked for votes in term " + decimal_text(term) + " as if its log " + log_end_text(end) +
            ", but it " + log_end_text(candidacy->second);
   }
-  reported_vote_term_ = std::max(reported_vote_term_, term);
+  last_sent_vote_term_ = std::max(last_sent_vote_term_, term);
   return check_sent_term(term);
 }
 
@@ -416,7 +416,7 @@ GuardFailure Server::check_sent_vote(Term term, NodeId candidate) {
     return "sent node " + decimal_text(candidate) + " a vote in term " + decimal_text(term) +
            " that it had not given";
   }
-  reported_vote_term_ = std::max(reported_vote_term_, term);
+  last_sent_vote_term_ = std::max(last_sent_vote_term_, term);
   return check_sent_term(term);
 }
 

@@ -230,14 +230,14 @@ class Server {
   std::array<LogIndex, kServersMax> match_index_{};
 
   // Per-term history for validating sent messages. Elections are rare, so maps are fast enough.
-  std::map<Term, LogEnd> candidacies_;
+  std::map<Term, LogEnd> log_end_by_candidacy_;
   std::map<Term, NodeId> votes_;
   std::map<Term, LogIndex> match_index_by_term_;  // highest index known to match that term's leader
   std::map<Term, Leadership> leaderships_;
 
   // State that the server has revealed in messages, which must therefore survive a crash.
-  Term reported_term_;
-  Term reported_vote_term_;      // the latest term in which it has reported its vote
+  Term highest_sent_term_;
+  Term last_sent_vote_term_;     // the latest term in which it has reported its vote
   LogIndex acknowledged_index_;  // highest acknowledged index in the current log
   std::vector<Truncation> truncations_;
 };

@@ -70,21 +70,21 @@ std::unexpected<InputError> EdnReader::parse_error(std::string what) const {
 }
 
 void EdnReader::advance(std::size_t count) {
-  SNOWFLK_ASSERT(count <= rest_.size());
-  line_ += static_cast<u64>(std::ranges::count(rest_.substr(0, count), '\n'));
-  rest_.remove_prefix(count);
+  SNOWFLK_ASSERT(count <= remaining_text_.size());
+  line_ += static_cast<u64>(std::ranges::count(remaining_text_.substr(0, count), '\n'));
+  remaining_text_.remove_prefix(count);
 }
 
 bool EdnReader::has_more() {
   for (;;) {
-    advance(std::min(rest_.find_first_not_of(kEdnWhitespace), rest_.size()));
-    if (!rest_.starts_with(';')) return !rest_.empty();
-    advance(std::min(rest_.find('\n'), rest_.size()));
+    advance(std::min(remaining_text_.find_first_not_of(kEdnWhitespace), remaining_text_.size()));
+    if (!remaining_text_.starts_with(';')) return !remaining_text_.empty();
+    advance(std::min(remaining_text_.find('\n'), remaining_text_.size()));
   }
 }
 
 EdnReader::Result EdnReader::next() {
-  SNOWFLK_ASSERT(!rest_.empty());
+  SNOWFLK_ASSERT(!remaining_text_.empty());
   return value(0);
 }
 
@@ -94,7 +94,7 @@ EdnReader::Result EdnReader::value(u32 depth) {
   if (depth > kDepthMax) {
     return parse_error("expected at most " + std::to_string(kDepthMax) + " nested brackets");
   }
-  switch (rest_.front()) {
+  switch (remaining_text_.front()) {
     case '{': return parse_collection('}', Edn::Kind::map, depth);
     case '[': return parse_collection(']', Edn::Kind::sequence, depth);
     case '(': return parse_collection(')', Edn::Kind::sequence, depth);
@@ -102,7 +102,8 @@ EdnReader::Result EdnReader::value(u32 depth) {
     case '#': return parse_hash_prefix(depth);
     case '}':
     case ']':
-    case ')': return parse_error(std::string{"expected a value, found '"} + rest_.front() + "'");
+    case ')':
+      return parse_error(std::string{"expected a value, found '"} + remaining_text_.front() + "'");
     default: return parse_atom();
   }
 }
@@ -114,8 +115,8 @@ EdnReader::Result EdnReader::parse_collection(char close, Edn::Kind kind, u32 de
     if (!has_more()) {
       return parse_error(std::string{"expected '"} + close + "' before the end of the file");
     }
-    if (rest_.front() == close) break;
-    if (rest_.starts_with("#_")) {  // a comment: the next value is ignored
+    if (remaining_text_.front() == close) break;
+    if (remaining_text_.starts_with("#_")) {  // a comment: the next value is ignored
       advance(2);
       if (auto discarded = value(depth + 1); !discarded) return discarded;
       continue;
@@ -134,22 +135,23 @@ EdnReader::Result EdnReader::parse_collection(char close, Edn::Kind kind, u32 de
 EdnReader::Result EdnReader::string() {
   Edn out{.kind = Edn::Kind::string, .line = line_};
   std::size_t at = 1;
-  for (; at < rest_.size() && rest_[at] != '"'; ++at) {
-    if (rest_[at] != '\\') {
-      out.text += rest_[at];
+  for (; at < remaining_text_.size() && remaining_text_[at] != '"'; ++at) {
+    if (remaining_text_[at] != '\\') {
+      out.text += remaining_text_[at];
       continue;
     }
     at += 1;
-    if (at == rest_.size()) break;
-    if (const std::optional<char> decoded = unescaped(rest_[at])) {
+    if (at == remaining_text_.size()) break;
+    if (const std::optional<char> decoded = unescaped(remaining_text_[at])) {
       out.text += *decoded;
-    } else if (const auto size = append_unicode_escape(rest_.substr(at - 1), out.text); size != 0) {
+    } else if (const auto size = append_unicode_escape(remaining_text_.substr(at - 1), out.text);
+               size != 0) {
       at += size - 2;
     } else {
       return parse_error(R"(expected \n, \r, \t, \b, \f, \uXXXX, \\ or \" within a string)");
     }
   }
-  if (at >= rest_.size()) return parse_error("expected '\"' before the end of the file");
+  if (at >= remaining_text_.size()) return parse_error("expected '\"' before the end of the file");
   advance(at + 1);
   return out;
 }
@@ -158,29 +160,33 @@ EdnReader::Result EdnReader::string() {
 /// #'variable, #"regex" and #<object>, mostly in errors; each is read as one symbol.
 EdnReader::Result EdnReader::parse_hash_prefix(u32 depth) {
   advance(1);
-  if (rest_.starts_with('{')) return parse_collection('}', Edn::Kind::set, depth);
-  if (rest_.starts_with('#') || rest_.starts_with('\'')) return parse_atom();
-  if (rest_.starts_with('"')) return take_symbol(quoted_string_size(rest_));
-  if (rest_.starts_with('<')) return take_symbol(std::min(rest_.find('>'), rest_.size() - 1) + 1);
-  if (rest_.starts_with('_')) {
+  if (remaining_text_.starts_with('{')) return parse_collection('}', Edn::Kind::set, depth);
+  if (remaining_text_.starts_with('#') || remaining_text_.starts_with('\'')) return parse_atom();
+  if (remaining_text_.starts_with('"')) return take_symbol(quoted_string_size(remaining_text_));
+  if (remaining_text_.starts_with('<'))
+    return take_symbol(std::min(remaining_text_.find('>'), remaining_text_.size() - 1) + 1);
+  if (remaining_text_.starts_with('_')) {
     advance(1);
     if (auto discarded = value(depth + 1); !discarded) return discarded;
     return value(depth + 1);
   }
-  advance(std::min(rest_.find_first_of(kAtomDelimiters), rest_.size()));
+  advance(std::min(remaining_text_.find_first_of(kAtomDelimiters), remaining_text_.size()));
   return value(depth + 1);
 }
 
 /// The next `size` characters, as a symbol.
 Edn EdnReader::take_symbol(std::size_t size) {
-  Edn out{.kind = Edn::Kind::symbol, .text = std::string{rest_.substr(0, size)}, .line = line_};
+  Edn out{.kind = Edn::Kind::symbol,
+          .text = std::string{remaining_text_.substr(0, size)},
+          .line = line_};
   advance(size);
   return out;
 }
 
 Edn EdnReader::parse_atom() {
-  const std::size_t size_min = rest_.starts_with('\\') ? 2 : 1;  // \( is a character
-  Edn out = take_symbol(std::min(rest_.find_first_of(kAtomDelimiters, size_min), rest_.size()));
+  const std::size_t size_min = remaining_text_.starts_with('\\') ? 2 : 1;  // \( is a character
+  Edn out = take_symbol(
+      std::min(remaining_text_.find_first_of(kAtomDelimiters, size_min), remaining_text_.size()));
   std::string& text = out.text;
   const std::size_t digit = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
   if (text == "nil") out.kind = Edn::Kind::nil;

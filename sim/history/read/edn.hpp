@@ -31,13 +31,13 @@ class EdnReader {
   static constexpr u32 kDepthMax = 64;
 
   /// `text` must outlive the reader.
-  explicit EdnReader(std::string_view text) : rest_(text) {}
+  explicit EdnReader(std::string_view text) : remaining_text_(text) {}
   /// Skips whitespace and comments, and returns whether any text remains.
   bool has_more();
   /// The next value. REQUIRES: has_more().
   std::expected<Edn, InputError> next();
   /// The text after the last value.
-  [[nodiscard]] std::string_view rest() const { return rest_; }
+  [[nodiscard]] std::string_view rest() const { return remaining_text_; }
 
  private:
   using Result = std::expected<Edn, InputError>;
@@ -50,7 +50,7 @@ class EdnReader {
   void advance(std::size_t count);
   [[nodiscard]] std::unexpected<InputError> parse_error(std::string what) const;
 
-  std::string_view rest_;
+  std::string_view remaining_text_;
   u64 line_ = 1;
 };
 

@@ -51,14 +51,14 @@ std::optional<EventType> parse_event_type(std::string_view word) {
 }
 
 std::optional<OperationId> HistoryEvents::pending_operation(u64 process) const {
-  const auto found = pending_.find(process);
-  if (found == pending_.end()) return std::nullopt;
+  const auto found = pending_by_process_.find(process);
+  if (found == pending_by_process_.end()) return std::nullopt;
   return found->second.id;
 }
 
 const ParsedEvent* HistoryEvents::invocation(u64 process) const {
-  const auto found = pending_.find(process);
-  return found == pending_.end() ? nullptr : &found->second.invocation;
+  const auto found = pending_by_process_.find(process);
+  return found == pending_by_process_.end() ? nullptr : &found->second.invocation;
 }
 
 void HistoryEvents::skip_named_process(std::string_view name, bool is_invoke, u64 line) {
@@ -85,14 +85,14 @@ void HistoryEvents::warn_if_key_missing(const ParsedEvent& event) {
                                          event.ignored_fields.key_like_name));
   }
   if (!is_plain_read(event) && !is_plain_write(event)) return;
-  const bool had_keyed_and_keyless_ops = keyed_line_ != 0 && keyless_line_ != 0;
-  (keyless ? keyless_line_ : keyed_line_) = event.line;
-  if (had_keyed_and_keyless_ops || keyed_line_ == 0 || keyless_line_ == 0) return;
+  const bool had_keyed_and_keyless_ops = last_keyed_op_line_ != 0 && last_keyless_op_line_ != 0;
+  (keyless ? last_keyless_op_line_ : last_keyed_op_line_) = event.line;
+  if (had_keyed_and_keyless_ops || last_keyed_op_line_ == 0 || last_keyless_op_line_ == 0) return;
   diagnostics_.warn(
-      InputWarning::Kind::missing_key, keyless_line_,
+      InputWarning::Kind::missing_key, last_keyless_op_line_,
       fmt::format(
           "this operation has no key, unlike line {}, so it is checked as a separate register",
-          keyed_line_));
+          last_keyed_op_line_));
 }
 
 ParseStatus HistoryEvents::invoke(const ParsedEvent& event, const std::vector<std::string>& words) {
@@ -108,7 +108,8 @@ ParseStatus HistoryEvents::invoke(const ParsedEvent& event, const std::vector<st
   }
   warn_if_key_missing(event);
   record_time(event);
-  pending_[process] = {history_.invoke(process, event.at, views), event, latest_timestamp_};
+  pending_by_process_[process] = {history_.invoke(process, event.at, views), event,
+                                  latest_timestamp_};
   return {};
 }
 
@@ -133,8 +134,8 @@ ParseStatus HistoryEvents::check_matches_invocation(u64 process, std::string_vie
 }
 
 ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view reply) {
-  const auto pending = pending_.find(event.process);
-  if (pending == pending_.end()) {
+  const auto pending = pending_by_process_.find(event.process);
+  if (pending == pending_by_process_.end()) {
     return std::unexpected("expected an invoke of process " + std::to_string(event.process) +
                            " before this event");
   }
@@ -155,7 +156,7 @@ ParseStatus HistoryEvents::finish(const ParsedEvent& event, std::string_view rep
   record_time(event);
   history_.complete(pending->second.id, event.at, outcome,
                     outcome == Outcome::ok ? reply : std::string_view{});
-  pending_.erase(pending);
+  pending_by_process_.erase(pending);
   return {};
 }
 
@@ -297,8 +298,8 @@ std::expected<History, InputError> read_any_format(std::string_view text,
                                                    ReadDiagnostics& diagnostics) {
   const std::string_view rest = skip_leading_comments(text);
   if (rest.empty()) return History{};
-  const std::size_t inner = rest.find_first_not_of(" \t\n,{[(");
-  const char first = inner == std::string_view::npos ? '\0' : rest[inner];
+  const std::size_t first_inner_offset = rest.find_first_not_of(" \t\n,{[(");
+  const char first = first_inner_offset == std::string_view::npos ? '\0' : rest[first_inner_offset];
   const bool starts_with_bracket = rest[0] == '{' || rest[0] == '[';
   if (rest[0] == '#' || rest[0] == '(' ||
       (starts_with_bracket && std::string_view{":#;"}.contains(first))) {

@@ -82,10 +82,10 @@ class HistoryEvents {
 
   ReadDiagnostics& diagnostics_;
   History history_;
-  std::map<u64, PendingOperation> pending_;  // by process
+  std::map<u64, PendingOperation> pending_by_process_;  // by process
   Timestamp latest_timestamp_;
-  u64 keyed_line_ = 0;    // line of the last register operation with a key
-  u64 keyless_line_ = 0;  // line of the last register operation without a key
+  u64 last_keyed_op_line_ = 0;    // line of the last register operation with a key
+  u64 last_keyless_op_line_ = 0;  // line of the last register operation without a key
 };
 
 /// Adds the event, or returns an error message.

@@ -308,32 +308,33 @@ void check_output_status(const Json& operation, u64 line, ReadDiagnostics& diagn
 /// `lines` has the line of each element of `array`.
 std::expected<History, InputError> read_operations(const Json& array, std::span<const u64> lines,
                                                    ReadDiagnostics& diagnostics) {
-  std::vector<ParsedEvent> calls(array.size());
-  std::vector<ParsedEvent> ends(array.size());
+  std::vector<ParsedEvent> invocations(array.size());
+  std::vector<ParsedEvent> completions(array.size());
   std::vector<OperationEvent> order;
   const auto parse_error = [lines](std::size_t at, const std::string& what) {
     return std::unexpected(InputError{
         .line = lines[at], .what = what + " (operation " + std::to_string(at + 1) + ")"});
   };
   for (std::size_t at = 0; at < array.size(); ++at) {
-    calls[at].line = lines[at];
-    if (const ParseStatus parse_status = parse_operation(array[at], calls[at], ends[at]);
+    invocations[at].line = lines[at];
+    if (const ParseStatus parse_status =
+            parse_operation(array[at], invocations[at], completions[at]);
         !parse_status) {
       return parse_error(at, parse_status.error());
     }
     check_output_status(array[at], lines[at], diagnostics);
-    order.push_back({.time = calls[at].at.value, .is_return = false, .operation = at});
-    order.push_back({.time = ends[at].at.value, .is_return = true, .operation = at});
+    order.push_back({.time = invocations[at].at.value, .is_return = false, .operation = at});
+    order.push_back({.time = completions[at].at.value, .is_return = true, .operation = at});
   }
   std::ranges::sort(order);
   HistoryEvents events{diagnostics};
   // In such logs one client often stands for many goroutines. An operation that overlaps another of
   // the same client gets a process of its own.
   for (const OperationEvent& event : order) {
-    ParsedEvent& parsed_event = (event.is_return ? ends : calls)[event.operation];
+    ParsedEvent& parsed_event = (event.is_return ? completions : invocations)[event.operation];
     if (!event.is_return && events.pending_operation(parsed_event.process)) {
       constexpr u64 kSyntheticProcessBase = 1'000'000'000;
-      parsed_event.process = ends[event.operation].process =
+      parsed_event.process = completions[event.operation].process =
           kSyntheticProcessBase + event.operation;
     }
     if (const ParseStatus parse_status = add_jepsen_event(parsed_event, events); !parse_status) {
@@ -397,10 +398,10 @@ std::expected<History, InputError> read_json(std::string_view text, ReadDiagnost
   while (!text.empty()) {
     line += 1;
     const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view row = text.substr(0, end);
+    const std::string_view line_text = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
-    if (row.find_first_not_of(" \t\r") == std::string_view::npos) continue;
-    auto json = parse_exact_json(row);
+    if (line_text.find_first_not_of(" \t\r") == std::string_view::npos) continue;
+    auto json = parse_exact_json(line_text);
     if (!json) {
       return std::unexpected(
           InputError{.line = line,

@@ -91,29 +91,29 @@ class LineReader {
  public:
   LineReader(bool is_log, ReadDiagnostics& diagnostics) : is_log_(is_log), events_(diagnostics) {}
 
-  ParseStatus add(std::string_view line, u64 number) {
+  ParseStatus add(std::string_view line, u64 line_number) {
     if (line.find_first_not_of(kColumnSeparators) == std::string_view::npos) return {};
     const bool is_comment = skip_leading_comments(line).empty();
     if (!is_comment && !is_log_ && !in_error_text_ && begins_like_event(line)) {
-      return parse_event_line(line, number);
+      return parse_event_line(line, line_number);
     }
     const std::string_view event = is_comment ? std::string_view{} : extract_logged_event(line);
-    if (!event.empty()) return parse_event_line(event, number);
+    if (!event.empty()) return parse_event_line(event, line_number);
     if (!is_comment && !is_log_ && !in_error_text_) {
       return std::unexpected("expected an event, such as 0 :invoke :write 1");
     }
-    events_.diagnostics().skipped.add(number);
+    events_.diagnostics().skipped.add(line_number);
     return {};
   }
   History take() { return events_.take(); }
 
  private:
   /// Turns the columns into the map that history.edn has for the same event.
-  ParseStatus parse_event_line(std::string_view text, u64 number) {
+  ParseStatus parse_event_line(std::string_view text, u64 line_number) {
     const std::string_view process = take_word(text);
     const std::string_view type = take_word(text);
     if (process.starts_with(':')) {
-      events_.skip_named_process(process.substr(1), type == ":invoke", number);
+      events_.skip_named_process(process.substr(1), type == ":invoke", line_number);
       in_error_text_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
       return {};
     }
@@ -127,7 +127,7 @@ class LineReader {
       return std::unexpected("expected an operation such as :read or :write after the event type");
     }
 
-    Edn event{.kind = Edn::Kind::map, .text = {}, .items = {}, .line = number};
+    Edn event{.kind = Edn::Kind::map, .text = {}, .items = {}, .line = line_number};
     const auto put = [&event](std::string_view name, Edn value) {
       event.items.push_back({.kind = Edn::Kind::keyword, .text = std::string{name}, .items = {}});
       event.items.push_back(std::move(value));
@@ -151,20 +151,20 @@ class LineReader {
     if (!second_event.empty() && (needs_value || second_event.contains("\t:"))) {
       return std::unexpected("expected one event in a line, found two");
     }
-    check_trailing_text(type, text, number);
+    check_trailing_text(type, text, line_number);
     in_error_text_ = !text.empty();
     return add_edn_event(event, events_);
   }
 
   /// Text after a value is the error column, or else the rest of a value that lacks its quotes.
-  void check_trailing_text(std::string_view type, std::string_view text, u64 number) {
+  void check_trailing_text(std::string_view type, std::string_view text, u64 line_number) {
     EdnReader reader{text};
     if ((type != ":invoke" && type != ":ok") || !reader.has_more()) return;
     const bool is_error = text.contains('\t') || text.starts_with("  ") ||
                           std::string_view{":[{"}.contains(reader.rest().front());
     if (type == ":ok" && is_error) return;
     events_.diagnostics().warn(
-        InputWarning::Kind::ignored_text, number,
+        InputWarning::Kind::ignored_text, line_number,
         "the text after the value is ignored: " + std::string{reader.rest().substr(0, 40)});
   }
 
@@ -195,10 +195,10 @@ bool has_jepsen_lines(std::string_view text) {
 std::expected<History, InputError> read_jepsen_lines(std::string_view text,
                                                      ReadDiagnostics& diagnostics) {
   LineReader reader{!begins_like_event(first_line_of(text)), diagnostics};
-  for (u64 number = 1; !text.empty(); ++number) {
-    const ParseStatus parse_status = reader.add(take_text_line(text), number);
+  for (u64 line_number = 1; !text.empty(); ++line_number) {
+    const ParseStatus parse_status = reader.add(take_text_line(text), line_number);
     if (!parse_status) {
-      return std::unexpected(InputError{.line = number, .what = parse_status.error()});
+      return std::unexpected(InputError{.line = line_number, .what = parse_status.error()});
     }
   }
   return reader.take();

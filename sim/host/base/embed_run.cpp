@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kSecondRunPlaceholder = "<!--second-->";
 
-std::string deflated(const std::string& bytes) {
+std::string zlib_compress(const std::string& bytes) {
   uLongf size = ::compressBound(bytes.size());
   std::string out(size, '\0');
   const int status = ::compress2(reinterpret_cast<Bytef*>(out.data()), &size,
@@ -44,7 +44,7 @@ std::string embed_run_in_html(const std::string& run, std::string_view page) {
   const std::size_t offset = page.find(kRunPlaceholder);
   SNOWFLK_ASSERT(offset != page.npos);
   std::string html{page.substr(0, offset)};
-  html += as_base64(deflated(run));
+  html += as_base64(zlib_compress(run));
   return html += page.substr(offset + kRunPlaceholder.size());
 }
 

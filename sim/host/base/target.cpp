@@ -55,7 +55,7 @@ std::string_view user_code_name(const Target& target) { return target.user_code-
 constexpr const char* kServerAndSimulatorHelp =
     "A cluster that replicates {}, and the simulator that tests it";
 constexpr const char* kSimulatorOnlyHelp = "A simulator that tests {}";
-constexpr const char* kSingleModeHelp = "This program supports only --mode protocol";
+constexpr const char* kProtocolModeOnlyHelp = "This program supports only --mode protocol";
 
 }  // namespace
 
@@ -64,9 +64,9 @@ const TargetKind kBuiltInStoreTarget{RequiredTarget::store,   service_name, no_s
 const TargetKind kUserStateMachineTarget{RequiredTarget::built_in_raft, service_name,
                                          executable_suffix, kServerAndSimulatorHelp};
 const TargetKind kUserClassTarget{RequiredTarget::any_raft, user_code_name, executable_suffix,
-                                  kSimulatorOnlyHelp, kSingleModeHelp};
+                                  kSimulatorOnlyHelp, kProtocolModeOnlyHelp};
 const TargetKind kUserProgramTarget{RequiredTarget::any_raft, user_code_name, command_suffix,
-                                    kSimulatorOnlyHelp, kSingleModeHelp};
+                                    kSimulatorOnlyHelp, kProtocolModeOnlyHelp};
 
 std::string program_id(const Target& target) {
   return std::string{build_id()} + target.kind->id_suffix(target);

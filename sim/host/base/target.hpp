@@ -44,9 +44,9 @@ struct Target {
   }
   /// The sim::System that runs this target in the default mode.
   [[nodiscard]] const sim::System& system() const { return sim::system_of(user_code); }
-  /// Returns an error message if the target does not support `inspection`, else an empty string.
-  [[nodiscard]] std::string error_if_unsupported(sim::WhiteBoxFeature inspection) const {
-    return system().white_box_feature_error(inspection, user_code);
+  /// Returns an error message if the target does not support `feature`, else an empty string.
+  [[nodiscard]] std::string error_if_unsupported(sim::WhiteBoxFeature feature) const {
+    return system().white_box_feature_error(feature, user_code);
   }
   /// The mode for random worlds: `requested`, unless the target supports only one mode.
   [[nodiscard]] sim::Mode swarm_mode(sim::Mode requested) const {

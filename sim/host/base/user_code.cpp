@@ -118,15 +118,17 @@ void install_crash_handler(void (*report_callback_crash)(const std::string&)) {
 /// The watchdog's timer handler. It fires `kWatchdogTicksMax` times per `hang_timeout` of CPU time.
 void on_user_watchdog_tick(int) {
   static u64 previous_call_count = 0;
-  static int ticks = 0;
+  static int ticks_in_same_call = 0;
   const typed::Call* const call = crash_handler_state().running.call;
   const bool is_in_user_code = call != nullptr ||
                                crash_handler_state().running.upgrade_target_version != 0 ||
                                sim::UserHook::running().place != nullptr;
-  const u64 begun = crash_handler_state().running.begun + sim::UserHook::running().begun;
-  const bool is_same_call = std::exchange(previous_call_count, begun) == begun && is_in_user_code;
-  ticks = is_same_call ? ticks + 1 : 0;
-  if (ticks != kWatchdogTicksMax) return;
+  const u64 callbacks_started =
+      crash_handler_state().running.callbacks_started + sim::UserHook::running().callbacks_started;
+  const bool is_same_call =
+      std::exchange(previous_call_count, callbacks_started) == callbacks_started && is_in_user_code;
+  ticks_in_same_call = is_same_call ? ticks_in_same_call + 1 : 0;
+  if (ticks_in_same_call != kWatchdogTicksMax) return;
   CrashGuard::abandon(SIGVTALRM);
   const auto ms = crash_handler_state().hang_timeout.count();
   const std::string time =
@@ -160,7 +162,7 @@ UserCodeGuard::UserCodeGuard(const AnyProtocol& code, std::vector<std::string> n
               .user_code = &code,
               .node_arguments = std::move(node_arguments)} {}
 
-const Target* UserCodeGuard::watch(const Target* target) {
+const Target* UserCodeGuard::exchange_target(const Target* target) {
   return std::exchange(crash_handler_state().target, target);
 }
 

@@ -18,17 +18,17 @@ class UserCodeGuard {
   UserCodeGuard(const AnyProtocol& code, std::vector<std::string> node_arguments);
   UserCodeGuard(const UserCodeGuard&) = delete;
   UserCodeGuard& operator=(const UserCodeGuard&) = delete;
-  ~UserCodeGuard() { watch(previous_); }
+  ~UserCodeGuard() { exchange_target(previous_target_); }
 
   [[nodiscard]] const Target& target() const { return target_; }
 
  private:
   /// Sets the target that the crash handlers report on, and returns the previous one.
-  static const Target* watch(const Target* target);
+  static const Target* exchange_target(const Target* target);
 
   std::unique_ptr<kv::Service> service_;
   Target target_;
-  const Target* previous_ = watch(&target_);
+  const Target* previous_target_ = exchange_target(&target_);
 };
 
 /// Describes the running user callback, such as "the command: add 5". Empty if unknown.

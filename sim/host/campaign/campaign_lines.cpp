@@ -83,10 +83,10 @@ std::optional<ShardTotals> totals_from_json(const nlohmann::json& object,
   return cumulative;
 }
 
-void add_coverage_counts(std::vector<u64>& fault_coverage, const std::vector<u64>& row) {
-  if (fault_coverage.size() < row.size()) fault_coverage.resize(row.size());
-  for (std::size_t counter = 0; counter < row.size(); ++counter) {
-    fault_coverage[counter] += row[counter];
+void add_coverage_counts(std::vector<u64>& fault_coverage, const std::vector<u64>& added_counts) {
+  if (fault_coverage.size() < added_counts.size()) fault_coverage.resize(added_counts.size());
+  for (std::size_t counter = 0; counter < added_counts.size(); ++counter) {
+    fault_coverage[counter] += added_counts[counter];
   }
 }
 

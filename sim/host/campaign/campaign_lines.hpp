@@ -59,7 +59,7 @@ struct ShardTotals {
 };
 
 /// Adds the coverage counts of another seed or shard to `fault_coverage`, element by element.
-void add_coverage_counts(std::vector<u64>& fault_coverage, const std::vector<u64>& row);
+void add_coverage_counts(std::vector<u64>& fault_coverage, const std::vector<u64>& added_counts);
 /// How many counters are zero.
 u64 count_zero_counters(const std::vector<u64>& fault_coverage);
 

@@ -106,9 +106,10 @@ u64 MergedResults::drop_old_builds() {
 }
 
 bool MergedResults::includes(const MergedResults& other) const {
-  return std::ranges::all_of(other.shards_, [&](const auto& theirs) {
-    const auto ours = shards_.find(theirs.first);
-    return ours != shards_.end() && ours->second.cumulative.ran >= theirs.second.cumulative.ran;
+  return std::ranges::all_of(other.shards_, [&](const auto& other_shard) {
+    const auto own_shard = shards_.find(other_shard.first);
+    return own_shard != shards_.end() &&
+           own_shard->second.cumulative.ran >= other_shard.second.cumulative.ran;
   });
 }
 
@@ -129,7 +130,7 @@ FailureKindCount MergedResults::count(const FailureKind& kind) const {
 namespace {
 
 void accumulate_totals(ShardTotals& totals, const ShardTotals& other_totals) {
-  with_fields<ShardTotals>(
+  apply_to_fields<ShardTotals>(
       [&](const auto&... field) { ((totals.*field.member += other_totals.*field.member), ...); });
   totals.convergence_exempt += other_totals.convergence_exempt;
   totals.undecided += other_totals.undecided;

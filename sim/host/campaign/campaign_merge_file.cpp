@@ -210,9 +210,9 @@ std::optional<FileError> merge_results_from(const std::string& path, MergedResul
 std::optional<FileError> write_merged(const std::string& path, const MergedResults& merged) {
   std::error_code error;
   const std::string text = fs::is_regular_file(path, error) ? read_file(path).value_or("") : "";
-  MergedResults earlier;
+  MergedResults existing_results;
   const bool supersedes_existing_file =
-      !read_merged(path, text, earlier) && merged.includes(earlier);
+      !read_merged(path, text, existing_results) && merged.includes(existing_results);
   return write_file(path, to_text(merged),
                     supersedes_existing_file ? Backup::never : Backup::unless_reproducible);
 }

@@ -97,20 +97,24 @@ std::string report_heading_html(const CampaignTotals& all) {
   }
   if (all.not_run > 0) html += fmt::format(", {} not run yet", all.not_run);
   html += "</h1>\n<dl>";
-  const auto row = [&](std::string_view name, const std::string& value) {
+  const auto add_summary_row = [&](std::string_view name, const std::string& value) {
     html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", name, value);
   };
-  row("seeds", fmt::format("{} run, {} passed, {} failed", total.ran, total.passed, total.failed));
-  row("excused", fmt::format("{} of those that passed: exempt from the convergence check, because "
-                             "the faults provably made recovery impossible",
-                             total.convergence_exempt));
-  row("undecided", fmt::format("{} of those that passed: the linearizability search hit its limit, "
-                               "so the history was checked only against the log",
-                               total.undecided));
-  row("run twice", fmt::format("{}, to compare their digests", total.twice));
-  row("events", fmt::format("{}", total.events));
-  row("time", fmt::format("{} summed over all shards, {} seeds/s per shard",
-                          seconds_text(total.wall_ns), per_second(total.ran, total.wall_ns)));
+  add_summary_row(
+      "seeds", fmt::format("{} run, {} passed, {} failed", total.ran, total.passed, total.failed));
+  add_summary_row("excused",
+                  fmt::format("{} of those that passed: exempt from the convergence check, because "
+                              "the faults provably made recovery impossible",
+                              total.convergence_exempt));
+  add_summary_row("undecided",
+                  fmt::format("{} of those that passed: the linearizability search hit its limit, "
+                              "so the history was checked only against the log",
+                              total.undecided));
+  add_summary_row("run twice", fmt::format("{}, to compare their digests", total.twice));
+  add_summary_row("events", fmt::format("{}", total.events));
+  add_summary_row("time",
+                  fmt::format("{} summed over all shards, {} seeds/s per shard",
+                              seconds_text(total.wall_ns), per_second(total.ran, total.wall_ns)));
   return html + "</dl>\n";
 }
 

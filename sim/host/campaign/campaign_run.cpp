@@ -121,9 +121,9 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
                  .failed = totals.failed,
                  .evidence = totals.evidence,
                  .traces = results.traces()});
-  const auto on_run = [&, earlier_ns = totals.wall_ns](CompletedRun& run) {
+  const auto on_run = [&, ns_before_resume = totals.wall_ns](CompletedRun& run) {
     add_run(totals, run, identity);
-    totals.wall_ns = earlier_ns + static_cast<u64>(driver.elapsed().count());
+    totals.wall_ns = ns_before_resume + static_cast<u64>(driver.elapsed().count());
     std::optional<CampaignFailure> failure;
     if (exit_code_for(run) != Exit::pass) failure = report_failure(loaded, run, totals, driver);
     problem = results.add(totals, failure);

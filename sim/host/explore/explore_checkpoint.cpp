@@ -36,9 +36,10 @@ void CheckpointFields::text(std::string_view key, std::string& value) {
 }
 
 void CheckpointFields::pairs(std::string_view key, std::map<u64, u64>& value) {
-  std::vector<u64> flat;
-  for (const auto& [first, second] : value) flat.insert(flat.end(), {first, second});
-  const Json& list = read_or_write(key, flat);
+  std::vector<u64> keys_and_values;
+  for (const auto& [first, second] : value)
+    keys_and_values.insert(keys_and_values.end(), {first, second});
+  const Json& list = read_or_write(key, keys_and_values);
   const bool is_valid = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
   expect(is_valid, key, "a list of whole numbers");
   for (std::size_t at = 0; is_valid && at + 1 < list.size(); at += 2) {

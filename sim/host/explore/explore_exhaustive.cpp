@@ -139,13 +139,14 @@ class ExhaustiveMonitor {
     return budget_ && std::chrono::nanoseconds{cpu_time_ns()} >= *budget_;
   }
   /// Prints the cost on standard error, because standard output is the same on every machine.
-  void print_cost(const SearchProgress& progress) const {
+  void print_resource_usage(const SearchProgress& progress) const {
     clear_status();
-    const std::string cost = fmt::format("{} states per second, {} bytes per state, {} MiB, {} s\n",
-                                         states_per_second(progress),
-                                         progress.bytes() / std::max<u64>(progress.states(), 1),
-                                         progress.bytes() >> 20U, elapsed_ns() / 1'000'000'000);
-    static_cast<void>(std::fputs(cost.c_str(), stderr));  // The terminal may have hung up.
+    const std::string resource_usage = fmt::format(
+        "{} states per second, {} bytes per state, {} MiB, {} s\n", states_per_second(progress),
+        progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
+        elapsed_ns() / 1'000'000'000);
+    static_cast<void>(
+        std::fputs(resource_usage.c_str(), stderr));  // The terminal may have hung up.
   }
   [[nodiscard]] u64 elapsed_ns() const {
     return static_cast<u64>(
@@ -332,7 +333,7 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
       checkpoint(search->progress(), search_arguments.save)) {
     report.checkpoint_path = search_arguments.save;
   }
-  monitor.print_cost(search->progress());
+  monitor.print_resource_usage(search->progress());
   Output out;
   if (!search_arguments.json) print_text(*search, report, arguments, search_arguments, out);
   log_summary(summary_line(search->progress(), report, monitor, false));

@@ -67,7 +67,7 @@ class ForkStrategy final : public Strategy {
     states_ += result.counts[0];
     forks_ += result.counts[1];
     events_ += result.counts[2];
-    for (const auto& [feature, times] : result.features) features_seen_[feature] += times;
+    for (const auto& [feature, hit_count] : result.features) features_seen_[feature] += hit_count;
   }
 
   [[nodiscard]] std::string headline(const ExploreState& search_state) const override {

@@ -135,28 +135,29 @@ class Exploration {
       : target_(&target),
         strategy_(&strategy),
         sampling_arguments_(&runs),
-        search_(&search),
+        search_arguments_(&search),
         driver_(
             explore_policy(strategy.traits().is_open_ended),
             {.jobs = search.jobs, .budget = budget, .failures = runs.found, .json = search.json}) {}
 
   Exit run() {
-    const auto started = search_->resume.empty() ? begin() : resume();
+    const auto started = search_arguments_->resume.empty() ? begin() : resume();
     if (!started) return started.error();
-    if (!search_->saves_to_resume_file() && !is_checkpoint_path_free(search_->save, identity())) {
+    if (!search_arguments_->saves_to_resume_file() &&
+        !is_checkpoint_path_free(search_arguments_->save, identity())) {
       return Exit::usage;
     }
     if (const auto error_exit = strategy_->prepare(state_)) return *error_exit;
     if (state_.next > items()) {  // The checkpoint is corrupt.
       return fail_with(fmt::format("{}: $.next: expected a whole number from 0 to {}",
-                                   search_->resume, items()));
+                                   search_arguments_->resume, items()));
     }
-    driver_.resume({.passed = items_tried(), .evidence = earlier_evidence_});
+    driver_.resume({.passed = completed_item_count(), .evidence = resumed_evidence_});
     run_items(run_budget_end());
     if (driver_.failed_to_start()) return Exit::environment;
     std::optional<FoundFailure> found;
     if (!failing_run_json_.empty()) {
-      const u64 seed = is_endless() ? state_.next - 1 : state_.seed;
+      const u64 seed = is_open_ended_search() ? state_.next - 1 : state_.seed;
       found = save_failing_scenario(state_.loaded, seed, failing_run_json_,
                                     strategy_->traits().file_suffix, driver_);
       if (!found) return Exit::nondeterminism;
@@ -168,9 +169,13 @@ class Exploration {
   }
 
  private:
-  [[nodiscard]] bool is_endless() const { return strategy_->traits().is_open_ended; }
-  [[nodiscard]] u64 items() const { return is_endless() ? kItemsMax : strategy_->items(); }
-  [[nodiscard]] u64 items_tried() const { return state_.next - (is_endless() ? state_.seed : 0); }
+  [[nodiscard]] bool is_open_ended_search() const { return strategy_->traits().is_open_ended; }
+  [[nodiscard]] u64 items() const {
+    return is_open_ended_search() ? kItemsMax : strategy_->items();
+  }
+  [[nodiscard]] u64 completed_item_count() const {
+    return state_.next - (is_open_ended_search() ? state_.seed : 0);
+  }
 
   // ---- Beginning and resuming ----
 
@@ -178,21 +183,22 @@ class Exploration {
     auto loaded = load_scenario_to_explore(*target_, *sampling_arguments_);
     if (!loaded) return std::unexpected(loaded.error());
     state_.loaded = *std::move(loaded);
-    const auto seed =
-        seed_option(sampling_arguments_->seed, is_endless() ? 1 : state_.loaded.scenario.seed);
+    const auto seed = seed_option(sampling_arguments_->seed,
+                                  is_open_ended_search() ? 1 : state_.loaded.scenario.seed);
     if (!seed) return std::unexpected(seed.error());
     state_.seed = *seed;
-    if (is_endless() && state_.seed > kFirstSeedMax) {
+    if (is_open_ended_search() && state_.seed > kFirstSeedMax) {
       return usage_error("--seed: expected at most {}", kFirstSeedMax);
     }
-    state_.next = is_endless() ? state_.seed : 0;
+    state_.next = is_open_ended_search() ? state_.seed : 0;
     return {};
   }
 
   OrExit<void> resume() {
-    const auto state = load_saved_search(*target_, search_->resume, strategy_->traits().name);
+    const auto state =
+        load_saved_search(*target_, search_arguments_->resume, strategy_->traits().name);
     if (!state) return std::unexpected(state.error());
-    CheckpointFields members{search_->resume, *state};
+    CheckpointFields members{search_arguments_->resume, *state};
     serialize_identity(members);
     serialize_progress(members);
     std::string name;
@@ -201,8 +207,9 @@ class Exploration {
     members.text("scenario_text", text);
     if (!members.first_error().empty()) return std::unexpected(fail_with(members.first_error()));
     if (!read_evidence(parse_json_line(state->value("evidence", Json{}).dump()),
-                       earlier_evidence_)) {
-      return usage_error("{}: $.evidence: expected the search's counters", search_->resume);
+                       resumed_evidence_)) {
+      return usage_error("{}: $.evidence: expected the search's counters",
+                         search_arguments_->resume);
     }
     auto loaded = load_scenario_text(*target_, name, text);
     if (!loaded) return std::unexpected(loaded.error());
@@ -212,10 +219,10 @@ class Exploration {
 
   void serialize_identity(CheckpointFields& members) {
     strategy_->identity(members);
-    members.number("seed", state_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
+    members.number("seed", state_.seed, 0, is_open_ended_search() ? kFirstSeedMax : UINT64_MAX);
   }
   void serialize_progress(CheckpointFields& members) {
-    members.number("next", state_.next, is_endless() ? state_.seed : 0, kItemsMax);
+    members.number("next", state_.next, is_open_ended_search() ? state_.seed : 0, kItemsMax);
     members.count("cpu_ns", cpu_ns_);
     strategy_->progress(members);
   }
@@ -232,24 +239,24 @@ class Exploration {
     Summary evidence;
     write_evidence(driver_.summary().evidence, evidence.json());
     state.update(Json::parse(evidence.line(true)));
-    return save_file(search_->save, state.dump() + "\n", Backup::never);
+    return save_file(search_arguments_->save, state.dump() + "\n", Backup::never);
   }
 
   // ---- Trying items ----
 
   /// The exclusive end of the range of items that --budget-runs allows.
   [[nodiscard]] u64 run_budget_end() const {
-    const u64 left = items() - state_.next;
+    const u64 remaining_items = items() - state_.next;
     if (sampling_arguments_->runs_max == 0) return items();
     const u64 item_runs = strategy_->runs_per_item();
     const u64 items_in_budget = sampling_arguments_->runs_max / item_runs +
                                 (sampling_arguments_->runs_max % item_runs == 0 ? 0 : 1);
-    return state_.next + std::min(left, items_in_budget);
+    return state_.next + std::min(remaining_items, items_in_budget);
   }
   void run_items(u64 end) {
     const auto work = [&](u64 item) { return pack(strategy_->run_item(state_, item, {})); };
-    const auto emit = [&, earlier_ns = cpu_ns_](const sim::SeedResult& result) {
-      cpu_ns_ = earlier_ns + driver_.summary().cpu_ns;
+    const auto emit = [&, ns_before_resume = cpu_ns_](const sim::SeedResult& result) {
+      cpu_ns_ = ns_before_resume + driver_.summary().cpu_ns;
       return handle_result(result);
     };
     while (state_.next < end) {
@@ -262,9 +269,9 @@ class Exploration {
   }
 
   [[nodiscard]] std::string status_text() const {
-    const std::string total_suffix = is_endless() ? "" : fmt::format(" of {}", items());
-    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name, items_tried(), total_suffix,
-                       time_text(driver_.elapsed()));
+    const std::string total_suffix = is_open_ended_search() ? "" : fmt::format(" of {}", items());
+    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name, completed_item_count(),
+                       total_suffix, time_text(driver_.elapsed()));
   }
 
   /// Returns false if a run of the item failed.
@@ -280,7 +287,7 @@ class Exploration {
     state_.next = result.seed + 1;
     if (!failing_run_json_.empty()) return false;
     driver_.record(Exit::pass);
-    if (search_->save != "none" &&
+    if (search_arguments_->save != "none" &&
         driver_.summary().cpu_ns - last_checkpoint_cpu_ns_ >= kCheckpointIntervalNs) {
       last_checkpoint_cpu_ns_ = driver_.summary().cpu_ns;
       checkpoint();
@@ -308,9 +315,9 @@ class Exploration {
                              .found = found.has_value()};
     std::string checkpoint_path;
     const bool is_reported = found && (!found->file.empty() || !driver_.saves_failures());
-    if (end.complete || is_reported) remove_saved_search(search_->save);
-    if (!end.complete && !found && search_->save != "none" && checkpoint()) {
-      checkpoint_path = search_->save;
+    if (end.complete || is_reported) remove_saved_search(search_arguments_->save);
+    if (!end.complete && !found && search_arguments_->save != "none" && checkpoint()) {
+      checkpoint_path = search_arguments_->save;
     }
     std::string text = strategy_->headline(state_) + '\n';
     if (found) text += describe_found_failure(*target_, *found, driver_.saves_failures());
@@ -336,9 +343,9 @@ class Exploration {
   const Target* target_;
   Strategy* strategy_;
   const SamplingArguments* sampling_arguments_;
-  const SearchArguments* search_;
+  const SearchArguments* search_arguments_;
   ExploreState state_;
-  Evidence earlier_evidence_;  // loaded from the checkpoint
+  Evidence resumed_evidence_;  // loaded from the checkpoint
   std::string failing_run_json_;
   u64 cpu_ns_ = 0;                  // including earlier processes
   u64 last_checkpoint_cpu_ns_ = 0;  // the driver's CPU time when the search was last saved

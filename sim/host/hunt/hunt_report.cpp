@@ -36,16 +36,16 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
                        " failed in the hunt but passes when rerun, so it is not deterministic");
   }
   ShrunkFile file{stem + ".min.json", failure, *failed};
-  const auto minimal = shrink_to_file(file, *failed, failure, kShrinkRuns, context);
+  const auto is_minimal = shrink_to_file(file, *failed, failure, kShrinkRuns, context);
   context.clear();
-  if (!minimal) return print_error(minimal.error().message);
+  if (!is_minimal) return print_error(is_minimal.error().message);
   if (file.last()) files.shrunk = file.path();
   if (StopSignals::was_requested()) return;  // Writing the report has no time limit.
   if (context.stopped() && file.last()) {
     print_error("shrinking ran out of time; to continue: " +
                 sim_command_line(target, "shrink " + shell_quote(file.path())));
   }
-  if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, context)) {
+  if (write_shrunk_report(stem + ".html", *failed, file, failure, *is_minimal, context)) {
     files.page = stem + ".html";
   }
 }
@@ -94,7 +94,7 @@ void write_hunt_counts(const Target& target, const sim::hunt::HuntStatistics& hu
   json.member("runs", hunt_stats.runs)
       .member("work", hunt_stats.work)
       .member("kept", hunt_stats.corpus_entries.size());
-  json.member("states", hunt_stats.all_states()).key("signals").begin_object();
+  json.member("states", hunt_stats.total_coverage_states()).key("signals").begin_object();
   for (const sim::hunt::Signal signal : sim::hunt::kCoverageSignals) {
     json.member(name_of(signal), hunt_stats.states[static_cast<std::size_t>(signal)]);
   }
@@ -142,7 +142,8 @@ Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
   line.text("runs", hunt_stats.runs)
       .text("failed", failed)
       .text("causes", hunt_stats.failures.size());
-  line.text("states", hunt_stats.all_states()).text("kept", hunt_stats.corpus_entries.size());
+  line.text("states", hunt_stats.total_coverage_states())
+      .text("kept", hunt_stats.corpus_entries.size());
   const Exit exit = driver.finish(line.words(scope_summary(hunt_target.scope)), false);
   if (driver.interrupted()) {
     print_error(failed == 0

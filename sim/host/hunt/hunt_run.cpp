@@ -26,10 +26,10 @@ sim::hunt::CoverageReport coverage_report_of(const sim::SeedResult& result) {
 sim::hunt::Executor make_executor(SearchDriver& driver, const sim::hunt::HuntTarget& hunt_target,
                                   bool with_digests, const SearchDriver::Status& status) {
   const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
-                                sim::hunt::CoverageMap& reached,
+                                sim::hunt::CoverageMap& covered_states,
                                 const sim::hunt::Executor::ReportCallback& on_report) {
     const auto work = [&](u64 at) {
-      return pack(run_with_coverage(hunt_target, recipes[at], reached, with_digests));
+      return pack(run_with_coverage(hunt_target, recipes[at], covered_states, with_digests));
     };
     const auto emit = [&](const sim::SeedResult& result) {
       sim::hunt::CoverageReport report = coverage_report_of(result);
@@ -80,11 +80,12 @@ sim::hunt::HuntStatistics run_hunt(SearchDriver& driver, const sim::hunt::HuntTa
   };
   const auto status = [&] {
     checkpoint();
-    const std::string left =
+    const std::string remaining_budget =
         budget ? time_text(std::chrono::ceil<std::chrono::seconds>(*budget - driver.elapsed()))
                : fmt::format("{} runs", options.runs_max - hunt_stats.runs);
     return fmt::format("{} runs, {} states, {} failures, {} left", hunt_stats.runs,
-                       hunt_stats.all_states(), hunt_stats.failures.size(), left);
+                       hunt_stats.total_coverage_states(), hunt_stats.failures.size(),
+                       remaining_budget);
   };
   // Only a hunt without a time limit is repeatable, and needs digests.
   hunt(make_executor(driver, hunt_target, !budget, status), options, hunt_stats);

@@ -89,22 +89,22 @@ void close_if_open(int& file) {
 LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   int in[2]{-1, -1};
   int out[2]{-1, -1};
-  int errors[2]{-1, -1};
+  int stderr_pipe[2]{-1, -1};
   sigset_t all;
   sigset_t before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   if (::pipe2(in, O_CLOEXEC) == 0 && ::pipe2(out, O_CLOEXEC) == 0 &&
-      ::pipe2(errors, O_CLOEXEC) == 0) {
+      ::pipe2(stderr_pipe, O_CLOEXEC) == 0) {
     supervisor_ = ::fork();
   }
-  if (supervisor_ == 0) run_supervisor(command.c_str(), parent_, {in[0], out[1], errors[1]});
+  if (supervisor_ == 0) run_supervisor(command.c_str(), parent_, {in[0], out[1], stderr_pipe[1]});
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  for (int file : {in[0], out[1], errors[1]}) close_if_open(file);
+  for (int file : {in[0], out[1], stderr_pipe[1]}) close_if_open(file);
   stdin_fd_ = in[1];
   stdout_fd_ = out[0];
-  stderr_fd_ = errors[0];
+  stderr_fd_ = stderr_pipe[0];
   if (supervisor_ < 0) {
     end();
     throw std::system_error{error, std::generic_category(),
@@ -180,7 +180,7 @@ std::string_view LineProcess::exchange(Duration timeout) {
   stderr_tail_.clear();
   stderr_bytes_ = 0;
   Clock::time_point last_poll = Clock::now();
-  for (Duration left = timeout; left > Duration{0};) {
+  for (Duration time_left = timeout; time_left > Duration{0};) {
     send_input();
     // poll(2) checks in array order, so it sees all stderr output that preceded the reply.
     pollfd files[]{{stdout_fd_, POLLIN, 0}, {stderr_fd_, POLLIN, 0}, {stdin_fd_, POLLOUT, 0}};
@@ -200,8 +200,8 @@ std::string_view LineProcess::exchange(Duration timeout) {
       return output_;
     }
     const Clock::time_point before = std::exchange(last_poll, Clock::now());
-    left = left - std::min(Duration{(last_poll - before) / std::chrono::nanoseconds{1}},
-                           milliseconds(kPollSliceMs));
+    time_left = time_left - std::min(Duration{(last_poll - before) / std::chrono::nanoseconds{1}},
+                                     milliseconds(kPollSliceMs));
   }
   sim::Violation hang =
       sim::fatal(fmt::format("writes no complete line for {} (it hangs, or does not flush its "

@@ -93,21 +93,22 @@ void NodeProgram::exchange(LineProcess& process,
 }
 
 ProgramNode::ProgramNode(NodeProgram& program) : program_(program), process_(program.process()) {
-  while (!process_->nodes.insert(number_).second) number_ += 1;
+  while (!process_->nodes.insert(node_number_).second) node_number_ += 1;
 }
 
 ProgramNode::~ProgramNode() {
-  process_->nodes.erase(number_);
-  process_->lines.input() += R"({"node":)" + std::to_string(number_) + ",\"type\":\"stop\"}\n";
+  process_->nodes.erase(node_number_);
+  process_->lines.input() += R"({"node":)" + std::to_string(node_number_) + ",\"type\":\"stop\"}\n";
 }
 
 void ProgramNode::send_request(std::string_view members,
                                const std::function<void(const Json&)>& on_reply) {
   const u64 step = ++process_->steps;
   process_->lines.input() +=
-      fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, number_, members);
+      fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, node_number_, members);
   program_.exchange(process_->lines, [&](const Json& answer) {
-    if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
+    if (const auto echoed_step = answer.find("step");
+        echoed_step != answer.end() && *echoed_step == step) {
       return on_reply(answer);
     }
     throw NodeProtocolError{

@@ -78,7 +78,7 @@ class ProgramNode {
  private:
   const NodeProgram& program_;
   std::shared_ptr<NodeProcess> process_;
-  u32 number_ = 1;
+  u32 node_number_ = 1;
 };
 
 }  // namespace snowflk::host::program

@@ -9,7 +9,7 @@
 #include "core/kv/command.hpp"
 #include "sim/base/text/exact_json.hpp"
 #include "sim/host/node/node_program.hpp"
-#include "sim/systems/light/registers.hpp"
+#include "sim/systems/in_memory/registers.hpp"
 
 namespace snowflk::host::program {
 namespace {
@@ -174,18 +174,20 @@ class ProgramServer final : public AnyServer {
     }
   }
 
-  void read_progress(const Json& rows, u32 nodes) {
+  void read_progress(const Json& progress_list, u32 nodes) {
     progress_.clear();
-    for (const Json& row : expect_list(rows, "\"progress\"")) {
-      if (!row.is_array() || row.size() != 3 || row[0] == 0) {
-        throw_invalid_value(row, "an item of \"progress\"",
+    for (const Json& follower_progress : expect_list(progress_list, "\"progress\"")) {
+      if (!follower_progress.is_array() || follower_progress.size() != 3 ||
+          follower_progress[0] == 0) {
+        throw_invalid_value(follower_progress, "an item of \"progress\"",
                             "[FOLLOWER, NEXT, MATCH], with ids from 1");
       }
-      const u64 follower = expect_number(row[0], "a follower", nodes);
-      const protocol::Progress indexes{expect_number(row[1], "a next index"),
-                                       expect_number(row[2], "a match index")};
+      const u64 follower = expect_number(follower_progress[0], "a follower", nodes);
+      const protocol::Progress indexes{expect_number(follower_progress[1], "a next index"),
+                                       expect_number(follower_progress[2], "a match index")};
       if (!progress_.emplace(follower, indexes).second) {
-        throw_invalid_value(rows, "\"progress\"", "a list with one item for each follower");
+        throw_invalid_value(progress_list, "\"progress\"",
+                            "a list with one item for each follower");
       }
     }
   }

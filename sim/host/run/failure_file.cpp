@@ -25,9 +25,9 @@ std::string file_name_of(const LoadedScenario& loaded, u64 seed) {
   const std::string seed_suffix = fmt::format("-seed{}", seed);
   if (!stem.starts_with("snowflk-")) return fmt::format("snowflk-{}{}", stem, seed_suffix);
   const std::size_t at = stem.rfind(seed_suffix);
-  const std::string_view after =
+  const std::string_view text_after_seed =
       at == std::string::npos ? "-" : std::string_view{stem}.substr(at + seed_suffix.size());
-  return after.empty() || after.starts_with('.') ? stem : stem + seed_suffix;
+  return text_after_seed.empty() || text_after_seed.starts_with('.') ? stem : stem + seed_suffix;
 }
 
 namespace {

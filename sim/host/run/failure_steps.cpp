@@ -14,11 +14,11 @@ namespace {
 constexpr u64 kLastEventsExamined = 3'000;
 constexpr std::size_t kFailureStepsShown = 8;
 
-class LastSteps final : public sim::scenario::Watcher {
+class FinalStepCollector final : public sim::scenario::Watcher {
  public:
-  LastSteps(u64 all_events, sim::ViolationSite site)
+  FinalStepCollector(u64 total_events, sim::ViolationSite site)
       : site_(std::move(site)),
-        last_event_(site_.event.value != 0 ? site_.event.value : all_events),
+        last_event_(site_.event.value != 0 ? site_.event.value : total_events),
         awaited_replies_(site_.operations.begin(), site_.operations.end()) {}
 
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -48,34 +48,37 @@ class LastSteps final : public sim::scenario::Watcher {
   [[nodiscard]] bool is_in_probe() const { return is_in_probe_; }
 
   /// Follows causes backwards from where the violation happened, usually the last step.
-  [[nodiscard]] std::string causal_past() const {
+  [[nodiscard]] std::string format_causal_steps() const {
     std::vector<u64> queue = failed_steps();
-    std::map<u64, u64> shown;
-    for (std::size_t at = 0; at < queue.size() && shown.size() < kFailureStepsShown; ++at) {
+    std::map<u64, u64> counts_by_event;
+    for (std::size_t at = 0; at < queue.size() && counts_by_event.size() < kFailureStepsShown;
+         ++at) {
       const auto step = steps_.find(queue[at]);
-      if (step == steps_.end() || !shown.emplace(step->first, 1).second) continue;
+      if (step == steps_.end() || !counts_by_event.emplace(step->first, 1).second) continue;
       queue.push_back(step->second.cause);
       queue.push_back(step->second.previous_change);
     }
-    if (!replying_steps_.empty()) return listing("the conflicting replies and their causes", shown);
-    if (site_.node.nobody()) return listing("the last step and its causes", shown);
-    return listing(fmt::format("the last step of {} before its state was compared, and its causes",
-                               sim::story::n(site_.node)),
-                   shown);
+    if (!replying_steps_.empty())
+      return format_steps("the conflicting replies and their causes", counts_by_event);
+    if (site_.node.nobody()) return format_steps("the last step and its causes", counts_by_event);
+    return format_steps(
+        fmt::format("the last step of {} before its state was compared, and its causes",
+                    sim::story::n(site_.node)),
+        counts_by_event);
   }
 
   /// A liveness failure has no single cause, so this shows what the nodes kept doing.
-  [[nodiscard]] std::string last_of_each_kind() const {
+  [[nodiscard]] std::string format_last_step_per_kind() const {
     std::map<std::string, u64> last_by_pattern;
-    std::map<u64, u64> shown;
+    std::map<u64, u64> counts_by_event;
     for (const auto& [event, step] : steps_ | std::views::reverse) {
       std::string pattern = step.text;
       std::erase_if(pattern, [](char c) { return c >= '0' && c <= '9'; });
       pattern += sim::story::n(step.node);
-      if (shown.size() < kFailureStepsShown) last_by_pattern.emplace(pattern, event);
-      if (last_by_pattern.contains(pattern)) shown[last_by_pattern[pattern]] += 1;
+      if (counts_by_event.size() < kFailureStepsShown) last_by_pattern.emplace(pattern, event);
+      if (last_by_pattern.contains(pattern)) counts_by_event[last_by_pattern[pattern]] += 1;
     }
-    return listing("the last steps, one of each kind for each node", shown);
+    return format_steps("the last steps, one of each kind for each node", counts_by_event);
   }
 
  private:
@@ -109,11 +112,12 @@ class LastSteps final : public sim::scenario::Watcher {
     return {};
   }
 
-  /// `shown` maps events to the number of similar steps that each stands for.
-  [[nodiscard]] std::string listing(std::string_view title, const std::map<u64, u64>& shown) const {
-    if (shown.empty()) return {};
+  /// `counts_by_event` maps events to the number of similar steps that each stands for.
+  [[nodiscard]] std::string format_steps(std::string_view title,
+                                         const std::map<u64, u64>& counts_by_event) const {
+    if (counts_by_event.empty()) return {};
     std::string text = fmt::format("{} (input: events => output):\n", title);
-    for (const auto& [event, count] : shown) {
+    for (const auto& [event, count] : counts_by_event) {
       const DescribedStep& step = steps_.at(event);
       text += fmt::format("{:>11}  n{}  {}{}\n", sim::story::seconds_text(step.at.value),
                           step.node.value, count == 1 ? "" : fmt::format("({} times) ", count),
@@ -139,10 +143,11 @@ std::string steps_to_failure(const LoadedScenario& loaded, const CompletedRun& r
   using enum sim::ViolationKind;
   const sim::ViolationKind kind = violation->kind;
   if (kind != safety && kind != liveness && kind != linearizability) return {};
-  LastSteps steps{run.result.events, violation->site};
-  const CompletedRun again = run_with_crash_guard(loaded, run.result.seed, &steps);
-  if (again.result.digest != run.result.digest) return {};
-  return kind == liveness || steps.is_in_probe() ? steps.last_of_each_kind() : steps.causal_past();
+  FinalStepCollector steps{run.result.events, violation->site};
+  const CompletedRun rerun = run_with_crash_guard(loaded, run.result.seed, &steps);
+  if (rerun.result.digest != run.result.digest) return {};
+  return kind == liveness || steps.is_in_probe() ? steps.format_last_step_per_kind()
+                                                 : steps.format_causal_steps();
 }
 
 }  // namespace snowflk::host

@@ -12,7 +12,9 @@ namespace {
 class HtmlReportFile final : public RunFile {
  public:
   HtmlReportFile(const std::string& path, const CompletedRun* outcome, std::string lesson)
-      : RunFile(path, FileWriteMode::atomic), outcome_(outcome), lesson_(std::move(lesson)) {}
+      : RunFile(path, FileWriteMode::atomic),
+        verdict_override_(outcome),
+        lesson_json_(std::move(lesson)) {}
   void begin(const LoadedScenario& loaded, u64 seed) override {
     loaded_ = &loaded;
     collector_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);
@@ -34,7 +36,7 @@ class HtmlReportFile final : public RunFile {
   }
   void finish(const CompletedRun& run) override {
     // Omit timings and paths, so that identical runs produce identical reports.
-    CompletedRun displayed_run = outcome_ == nullptr ? run : *outcome_;
+    CompletedRun displayed_run = verdict_override_ == nullptr ? run : *verdict_override_;
     displayed_run.wall_ns = 0;
     displayed_run.failure_file.clear();
     std::string metadata;
@@ -43,15 +45,15 @@ class HtmlReportFile final : public RunFile {
         .member("story", loaded_->scenario.story)
         .key("run")
         .raw(json_object(*loaded_, displayed_run));
-    if (!lesson_.empty()) json.key("lesson").raw(lesson_);
+    if (!lesson_json_.empty()) json.key("lesson").raw(lesson_json_);
     json.end_object();
     const auto members = std::string_view{metadata}.substr(1, metadata.size() - 2);
     buffer() += embed_run_in_html(collector_->finish(members));
   }
 
  private:
-  const CompletedRun* outcome_;
-  std::string lesson_;
+  const CompletedRun* verdict_override_;
+  std::string lesson_json_;
   const LoadedScenario* loaded_ = nullptr;
   std::optional<sim::page::ReportCollector> collector_;
 };

@@ -51,8 +51,9 @@ OrExit<LoadedScenario> load_scenario_text(const Target& target, const std::strin
                                           std::string text) {
   auto scenario = sim::scenario::parse(text, *target.service, target.user_code);
   if (!scenario) {
-    const auto advice = wrong_command_message(name, text, InputFileKind::scenario);
-    return usage_error("{}", advice.value_or(sim::scenario::describe(name, scenario.error())));
+    const auto wrong_command_error = wrong_command_message(name, text, InputFileKind::scenario);
+    return usage_error(
+        "{}", wrong_command_error.value_or(sim::scenario::describe(name, scenario.error())));
   }
   if (std::string pinned_text = with_pinned_release(text, *scenario); pinned_text != text) {
     return load_scenario_text(target, name, std::move(pinned_text));

@@ -49,11 +49,11 @@ OrExit<LoadedRun> load_run(const Target& target, const std::string& file, const 
   auto identity = sim::trace_file::parse_header(first);
   if (!identity) identity = sim::trace_file::parse_header(first, sim::chain::kSchema);
   // If this fails, load_scenario_text() reports the syntax error below.
-  const auto plain = sim::scenario::to_strict_json(*text);
-  const std::size_t begin = plain ? plain->find_first_not_of(" \t\r\n") : 0;
-  if (!identity && plain && (begin == std::string::npos || (*plain)[begin] != '{')) {
-    const auto advice = wrong_command_message(file, *text, InputFileKind::scenario);
-    if (advice) return std::unexpected(fail_with(*advice));
+  const auto strict_json = sim::scenario::to_strict_json(*text);
+  const std::size_t begin = strict_json ? strict_json->find_first_not_of(" \t\r\n") : 0;
+  if (!identity && strict_json && (begin == std::string::npos || (*strict_json)[begin] != '{')) {
+    const auto wrong_command_error = wrong_command_message(file, *text, InputFileKind::scenario);
+    if (wrong_command_error) return std::unexpected(fail_with(*wrong_command_error));
     return std::unexpected(fail_with(file + ": neither a scenario, nor a trace, nor a chain file"));
   }
   if (identity && !seed.empty()) {

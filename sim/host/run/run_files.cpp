@@ -37,8 +37,8 @@ class HeaderFooterFile : public RunFile {
 
 class TraceFile final : public HeaderFooterFile {
  public:
-  TraceFile(const std::string& path, Flush when)
-      : HeaderFooterFile(path, sim::trace_file::kSchema), flush_(when) {}
+  TraceFile(const std::string& path, Flush flush_policy)
+      : HeaderFooterFile(path, sim::trace_file::kSchema), flush_(flush_policy) {}
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
     sim::trace_file::append_event(buffer(), record, world.digest());
@@ -93,7 +93,7 @@ class HistoryFile final : public RunFile {
 };
 
 /// Passes every call on to each watcher of a list.
-class Watchers final : public sim::scenario::Watcher {
+class WatcherList final : public sim::scenario::Watcher {
  public:
   void add(Watcher* watcher) { watchers_.push_back(watcher); }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -178,7 +178,7 @@ std::unique_ptr<RunFile> history_file(const std::string& path) {
 
 bool run_and_write_files(const LoadedScenario& loaded, u64 seed, const RunFiles& files,
                          sim::scenario::Watcher* extra_watcher, CompletedRun& run) {
-  Watchers watchers;
+  WatcherList watchers;
   if (extra_watcher != nullptr) watchers.add(extra_watcher);
   for (const auto& file : files) {
     if (file->failed()) return file->close();

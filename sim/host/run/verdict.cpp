@@ -51,9 +51,9 @@ void assess_faults(const Evidence& evidence, std::vector<std::string>& warnings)
         evidence.crash_runs, evidence.crash_planned_runs));
   }
   if (evidence.random_runs < kMinRunsForRatios) return;
-  const auto occurred = [&](const char* kind) { return evidence.faults.contains(kind); };
+  const auto fault_occurred = [&](const char* kind) { return evidence.faults.contains(kind); };
   if (std::ranges::none_of(std::array{"process_crash", "machine_crash", "partition", "pause"},
-                           occurred)) {
+                           fault_occurred)) {
     warnings.emplace_back(
         "no run had a crash, a partition or a pause; allow more faults in \"survives\"");
   } else if (evidence.all_fault_runs >= kMinRunsForRatios && evidence.crash_planned_runs == 0) {
@@ -171,17 +171,17 @@ std::string answers_by_kind(const Evidence& evidence) {
   constexpr std::size_t kKindsShown = 4;
   std::multimap<u64, std::string_view, std::greater<>> by_count;
   for (const auto& [kind, counts] : evidence.operations) by_count.emplace(counts.answered, kind);
-  std::vector<std::string> shown;
-  u64 others = 0;
+  std::vector<std::string> listed_counts;
+  u64 other_reply_count = 0;
   for (const auto& [count, kind] : by_count) {
-    if (shown.size() < kKindsShown && kind != "other") {
-      shown.push_back(fmt::format("{}:{}", kind, count));
+    if (listed_counts.size() < kKindsShown && kind != "other") {
+      listed_counts.push_back(fmt::format("{}:{}", kind, count));
     } else {
-      others += count;
+      other_reply_count += count;
     }
   }
-  if (others != 0) shown.push_back(fmt::format("other:{}", others));
-  return fmt::format("{}", fmt::join(shown, ","));
+  if (other_reply_count != 0) listed_counts.push_back(fmt::format("other:{}", other_reply_count));
+  return fmt::format("{}", fmt::join(listed_counts, ","));
 }
 
 void add_evidence(const Evidence& evidence, Summary& line) {

@@ -16,14 +16,14 @@
 namespace snowflk::host {
 namespace {
 
-struct InputFileUse {
+struct InputFileCommand {
   std::string_view name;
   std::string_view command;
   std::string_view effect;
 };
 
 /// Indexed by InputFileKind.
-constexpr auto kInputFileUses = std::to_array<InputFileUse>({
+constexpr auto kInputFileCommands = std::to_array<InputFileCommand>({
     {"a scenario", "run", "runs it"},
     {"a trace", "replay", "runs it again"},
     {"a chain file", "replay", "runs it again"},
@@ -51,18 +51,18 @@ std::optional<std::string> wrong_command_message(const std::string& file, std::s
                                                  InputFileKind expected) {
   const auto kind = recognize_input_file(text);
   if (!kind || *kind == expected) return std::nullopt;
-  const InputFileUse& use = kInputFileUses.at(static_cast<std::size_t>(*kind));
+  const InputFileCommand& use = kInputFileCommands.at(static_cast<std::size_t>(*kind));
   return fmt::format("{}: {}, not {}: {} sim {} {} {}", file, use.name,
-                     kInputFileUses.at(static_cast<std::size_t>(expected)).name, program_name(),
+                     kInputFileCommands.at(static_cast<std::size_t>(expected)).name, program_name(),
                      use.command, shell_quote(file), use.effect);
 }
 
-std::string stray_file_hint(const std::string& word) {
+std::string unexpected_argument_hint(const std::string& word) {
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(word, ignored)) return {};
   const auto kind = recognize_input_file(read_file(word).value_or(""));
   if (!kind) return {};
-  const InputFileUse& use = kInputFileUses.at(static_cast<std::size_t>(*kind));
+  const InputFileCommand& use = kInputFileCommands.at(static_cast<std::size_t>(*kind));
   return fmt::format("; {} is {}: {} sim {} {} {}", word, use.name, program_name(), use.command,
                      shell_quote(word), use.effect);
 }

@@ -17,6 +17,6 @@ std::optional<std::string> wrong_command_message(const std::string& file, std::s
                                                  InputFileKind expected);
 
 /// What to append to the error for an unexpected argument; empty unless it is a known kind of file.
-std::string stray_file_hint(const std::string& word);
+std::string unexpected_argument_hint(const std::string& word);
 
 }  // namespace snowflk::host

@@ -211,9 +211,9 @@ std::chrono::nanoseconds SearchDriver::elapsed() const {
 }
 
 bool SearchDriver::is_budget_spent() const {
-  const auto spent =
+  const auto time_used =
       policy_.budget_is_cpu_time ? std::chrono::nanoseconds{summary_.cpu_ns} : elapsed();
-  return options_.budget && spent >= *options_.budget;
+  return options_.budget && time_used >= *options_.budget;
 }
 
 Exit SearchDriver::exit_code(bool complete, bool inconclusive) const {

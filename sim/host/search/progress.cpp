@@ -14,8 +14,8 @@ std::string progress_text(const ProgressState& state) {
   text += rate_tenths < 100 ? fmt::format(", {}.{}/s", rate_tenths / 10, rate_tenths % 10)
                             : fmt::format(", {}/s", rate_tenths / 10);
   if (rate_tenths == 0) return text;
-  const std::chrono::seconds left{(state.seeds - state.done) * 10 / rate_tenths};
-  return fmt::format("{}, {} left", text, time_text(left));
+  const std::chrono::seconds time_left{(state.seeds - state.done) * 10 / rate_tenths};
+  return fmt::format("{}, {} left", text, time_text(time_left));
 }
 
 std::string progress_bar(u64 done, u64 total) {

@@ -26,9 +26,9 @@ std::string step_text(const LoadedScenario& loaded, std::size_t at) {
   sim::scenario::Step step = loaded.scenario.script[at];
   step.note.clear();
   if (step.expectations().empty()) return sim::scenario::write_step(step);
-  const auto plain = sim::scenario::to_strict_json(loaded.text);
-  SNOWFLK_ASSERT(plain.has_value());  // load_scenario_text() has already parsed this text.
-  auto step_json = nlohmann::ordered_json::parse(*plain)["script"][at];
+  const auto strict_json = sim::scenario::to_strict_json(loaded.text);
+  SNOWFLK_ASSERT(strict_json.has_value());  // load_scenario_text() has already parsed this text.
+  auto step_json = nlohmann::ordered_json::parse(*strict_json)["script"][at];
   step_json.erase("note");
   return step_json.dump();
 }

@@ -24,8 +24,9 @@ InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 max
 void InteractiveSearchContext::report_progress() {
   constexpr std::chrono::seconds kLogInterval{30};
   const auto text = [&] {
-    const std::string left = steps > 0 ? fmt::format("{} steps left, ", steps) : "";
-    return fmt::format("{}: {}{} runs, {}", pass, left, runs, time_text(status_.elapsed()));
+    const std::string steps_left_text = steps > 0 ? fmt::format("{} steps left, ", steps) : "";
+    return fmt::format("{}: {}{} runs, {}", pass, steps_left_text, runs,
+                       time_text(status_.elapsed()));
   };
   status_.show(text);
   if (status_.elapsed() < last_logged_at_ + kLogInterval) return;

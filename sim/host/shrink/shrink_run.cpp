@@ -29,24 +29,24 @@ RecordedRun recorded(const LoadedRun& failed_run, const Failure& failure, u64 ru
                      SearchContext& context) {
   const auto& scenario = failed_run.loaded.scenario;
   const std::size_t long_schedule_steps = scenario.system().tuning().long_schedule_steps;
-  const sim::WorldOptions generated = sim::scenario::run_options(scenario, failed_run.seed);
+  const sim::WorldOptions generated_options = sim::scenario::run_options(scenario, failed_run.seed);
   if (auto before =
-          sim::search::recording_from_shrunk_file(scenario, generated, failure, context)) {
+          sim::search::recording_from_shrunk_file(scenario, generated_options, failure, context)) {
     return *std::move(before);
   }
   const auto record = [&](const sim::WorldOptions& options) {
     return sim::search::record_failure(scenario, options, failure, context);
   };
-  sim::WorldOptions smaller = generated;
+  sim::WorldOptions smaller = generated_options;
   if (sim::search::run_candidate(scenario, failed_run.seed, context).events <
       4 * long_schedule_steps) {
-    smaller = sim::search::simpler_options(scenario, generated, failure, context);
+    smaller = sim::search::simpler_options(scenario, generated_options, failure, context);
     auto first = record(smaller);
     if (first && first->scenario.script.size() < long_schedule_steps) return *std::move(first);
   }
   smaller = sim::search::smaller_world(scenario, smaller, failure, runs_max, context);
   if (auto second = record(smaller)) return *std::move(second);
-  if (auto original_run = record(generated)) return *std::move(original_run);
+  if (auto original_run = record(generated_options)) return *std::move(original_run);
   RecordedRun world{.scenario = scenario, .options = smaller};
   world.scenario.nodes = smaller.nodes;
   world.scenario.recorded = false;

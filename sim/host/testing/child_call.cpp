@@ -37,7 +37,7 @@ void detach_from_caller() {
 
 }  // namespace
 
-SimResult result_of(std::string verdict, std::string sentence) {
+SimResult make_sim_result(std::string verdict, std::string sentence) {
   SimResult result;
   result.verdict = std::move(verdict);
   result.sentence = std::move(sentence);
@@ -54,9 +54,9 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
     watch_user_code_for_library(call.options.endless_after);
     return encode(work(code ? code->target() : Target{}));
   });
-  if (!child_result) return result_of("environment", "cannot start the simulator process");
+  if (!child_result) return make_sim_result("environment", "cannot start the simulator process");
   if (child_result->status != sim::RunStatus::finished) {
-    return result_of("environment", "the simulator process died: " + child_result->text);
+    return make_sim_result("environment", "the simulator process died: " + child_result->text);
   }
   SimResult result;
   const bool decoded = decode(child_result->text, result);

@@ -14,7 +14,7 @@ namespace snowflk::host {
 SimResult run_in_child(const TestCall& call, const std::function<SimResult(const Target&)>& work);
 
 /// A result with only a verdict and a message.
-SimResult result_of(std::string verdict, std::string sentence);
+SimResult make_sim_result(std::string verdict, std::string sentence);
 
 /// Captures the standard error of this process and its children during its lifetime.
 class StderrCapture {

@@ -47,8 +47,8 @@ std::optional<CompletedRun> run_until_failure(const TestCall& call, const Loaded
   };
   driver.run_seeds(seeds, rerun_ppm, run_seed, keep_failure);
   if (!failed_run) return failed_run;
-  if (const SimProperty equivalent = property_reproducing_crash(failed_run->crash)) {
-    property = &equivalent;
+  if (const SimProperty crash_property = property_reproducing_crash(failed_run->crash)) {
+    property = &crash_property;
     SearchDriver{kLibraryPolicy, driver.options()}.run_seeds(seeds, rerun_ppm, run_seed,
                                                              keep_failure);
   }
@@ -98,14 +98,15 @@ std::expected<SimResult, std::string> shrunk_result(const TestCall& call,
       sim::search::run_candidate(failed_run.loaded.scenario, failed_run.seed, context).failure;
   if (failure.none()) return std::unexpected{"a single run of this seed passes"};
   ShrunkFile file{shrunk_file_name(failed_run), failure, failed_run};
-  const auto minimal = shrink_to_file(file, failed_run, failure, call.options.shrink_runs, context);
-  if (!minimal) return std::unexpected{minimal.error().message};
+  const auto is_minimal =
+      shrink_to_file(file, failed_run, failure, call.options.shrink_runs, context);
+  if (!is_minimal) return std::unexpected{is_minimal.error().message};
   const auto shrunk = load_run(failed_run.loaded.target, file.path(), "");
   if (!shrunk) return std::unexpected{"the shrunk scenario file cannot be read"};
   static_cast<void>(rerun_failure(call, *shrunk, result));
   result.scenario = shrunk->loaded.text;
   result.scenario_file = file.path();
-  if (write_shrunk_report("page.html", failed_run, file, failure, *minimal, context)) {
+  if (write_shrunk_report("page.html", failed_run, file, failure, *is_minimal, context)) {
     result.page = read_file("page.html").value_or("");
   }
   return result;
@@ -121,15 +122,16 @@ SimResult first_failure(const Target& target, const TestCall& call) {
   CommandLog log;
   const CurrentCommandLog current{&log};
   const auto run = load_test_scenario(target, call);
-  if (!run) return result_of("mistake", run.error());
+  if (!run) return make_sim_result("mistake", run.error());
   SearchDriver driver{kLibraryPolicy, {.jobs = call.options.jobs}};
   // A user's property may be stateful, so it must not see the same run twice.
   const u32 rerun_ppm = call.property == nullptr ? kAlwaysRerunPpm : 0;
   const auto failed_run =
       call.seeds ? run_until_failure(call, run->loaded, *call.seeds, kDefaultRerunPpm, driver)
                  : run_until_failure(call, run->loaded, {run->seed, run->seed}, rerun_ppm, driver);
-  if (driver.failed_to_start()) return result_of("environment", "cannot start a worker process");
-  SimResult result = result_of("pass", "");
+  if (driver.failed_to_start())
+    return make_sim_result("environment", "cannot start a worker process");
+  SimResult result = make_sim_result("pass", "");
   result.worlds = driver.summary().passed;
   for (const auto& [answered, without_error] : driver.summary().answers) {
     const std::string& name = call.type->commands()[result.commands.size()].name;
@@ -156,7 +158,7 @@ SimResult first_failure(const Target& target, const TestCall& call) {
 SimResult add_counterexample(const Target& target, const TestCall& call, SimResult search_result,
                              bool should_shrink) {
   auto failed_run = load_test_scenario(target, call);
-  if (!failed_run) return result_of("environment", failed_run.error());
+  if (!failed_run) return make_sim_result("environment", failed_run.error());
   failed_run->seed = search_result.seed;
   // Reports and scenarios embed file names. Relative paths keep them reproducible.
   ScratchDirectory scratch;
@@ -190,8 +192,9 @@ bool rerun_in_caller(const TestCall& call, const SimResult& search_result) {
   if (!scenario) return false;
   scenario->checked = call.property == nullptr;
   // Catch2's REQUIRE throws an unknown type.
-  const bool threw = search_result.sentence == sim::kUnknownException;
-  const bool repeats_failure = !search_result && (search_result.verdict != "assertion" || threw);
+  const bool threw_unknown_exception = search_result.sentence == sim::kUnknownException;
+  const bool repeats_failure =
+      !search_result && (search_result.verdict != "assertion" || threw_unknown_exception);
   const u64 first = call.seeds ? call.seeds->first : scenario->seed;
   try {
     for (u64 seed = first; seed < first + search_result.worlds + (repeats_failure ? 1 : 0);
@@ -203,7 +206,7 @@ bool rerun_in_caller(const TestCall& call, const SimResult& search_result) {
       }
     }
   } catch (...) {
-    if (!threw) throw;
+    if (!threw_unknown_exception) throw;
   }
   return true;
 }

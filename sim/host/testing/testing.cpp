@@ -115,7 +115,7 @@ SimResult with_counterexample(const TestCall& call, SimResult search_result) {
 
 SimResult execute(const TestCall& call) {
   if (auto usage_error_text = validate_test_call(call)) {
-    return result_of("mistake", *std::move(usage_error_text));
+    return make_sim_result("mistake", *std::move(usage_error_text));
   }
   const SimResult search_result =
       run_in_child(call, [&](const Target& target) { return first_failure(target, call); });
@@ -127,8 +127,8 @@ SimResult execute(const TestCall& call) {
   // The in-process rerun comes last, because it mutates state captured by the user's callbacks.
   if (has_verdict(search_result) && has_framework_without_adapter() &&
       !rerun_in_caller(call, search_result) && search_result) {
-    return result_of("environment",
-                     "cannot reload the scenario to check the test framework's assertions");
+    return make_sim_result("environment",
+                           "cannot reload the scenario to check the test framework's assertions");
   }
   return result;
 }

@@ -31,12 +31,12 @@ namespace {
 /// The poll(2) timeout. It bounds the delay in noticing a signal that arrives just before the call.
 constexpr int kStopPollIntervalMs = 200;
 
-struct Header {
+struct ResultHeader {
   u64 seed = 0;
   u64 status = 0;
   u64 size = 0;
 };
-static_assert(std::has_unique_object_representations_v<Header>);
+static_assert(std::has_unique_object_representations_v<ResultHeader>);
 
 /// Repeats `call`, which is read(2) or write(2), until it has transferred all of `bytes`.
 template <class Byte>
@@ -63,7 +63,7 @@ bool read_all(int file, void* bytes, std::size_t size) {
 /// The worker's result pipe and current seed. Global, because the assertion handler takes no
 /// context.
 struct WorkerContext {
-  int results = -1;
+  int result_fd = -1;
   u64 seed = 0;
 };
 WorkerContext& worker_context() {
@@ -72,10 +72,10 @@ WorkerContext& worker_context() {
 }
 
 void send_result(RunStatus status, std::string_view text) {
-  const auto& [results, seed] = worker_context();
-  const Header header{seed, static_cast<u64>(status), text.size()};
-  const bool sent =
-      write_all(results, &header, sizeof header) && write_all(results, text.data(), text.size());
+  const auto& [result_fd, seed] = worker_context();
+  const ResultHeader header{seed, static_cast<u64>(status), text.size()};
+  const bool sent = write_all(result_fd, &header, sizeof header) &&
+                    write_all(result_fd, text.data(), text.size());
   if (!sent) ::_exit(2);  // The parent is gone.
 }
 
@@ -128,14 +128,14 @@ void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) 
   }
 }
 
-[[noreturn]] void work_until_closed(int seeds, int results,
+[[noreturn]] void work_until_closed(int seed_fd, int result_fd,
                                     const std::function<std::string(u64)>& work) {
   u64& seed = worker_context().seed;
-  worker_context().results = results;
+  worker_context().result_fd = result_fd;
   set_assert_handler(on_assertion);
   start_step_watchdog();
   keep_freed_memory();
-  while (read_all(seeds, &seed, sizeof seed)) run_and_send_result(work, seed);
+  while (read_all(seed_fd, &seed, sizeof seed)) run_and_send_result(work, seed);
   std::quick_exit(0);
 }
 
@@ -143,8 +143,8 @@ void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) 
 
 struct Worker {
   pid_t process = -1;
-  int seeds = -1;    // the socket on which the parent sends seeds
-  int results = -1;  // the pipe from which the parent reads results
+  int seed_fd = -1;    // the socket on which the parent sends seeds
+  int result_fd = -1;  // the pipe from which the parent reads results
   std::optional<u64> seed;
 };
 
@@ -208,8 +208,8 @@ class WorkerProcessPool {
       exit_with_parent(parent);
       for (const Worker& other : workers_) {
         if (other.process > 0) {
-          ::close(other.seeds);
-          ::close(other.results);
+          ::close(other.seed_fd);
+          ::close(other.result_fd);
         }
       }
       ::close(seed_socket[1]);
@@ -218,17 +218,17 @@ class WorkerProcessPool {
     }
     ::close(seed_socket[0]);
     ::close(result_pipe[1]);
-    worker =
-        Worker{.process = process, .seeds = seed_socket[1], .results = result_pipe[0], .seed = {}};
+    worker = Worker{
+        .process = process, .seed_fd = seed_socket[1], .result_fd = result_pipe[0], .seed = {}};
     return true;
   }
 
   int stop(Worker& worker) {
     if (worker.process <= 0) return 0;
-    ::shutdown(worker.seeds, SHUT_WR);  // Sends EOF even if other children inherited the socket.
-    ::close(worker.seeds);
+    ::shutdown(worker.seed_fd, SHUT_WR);  // Sends EOF even if other children inherited the socket.
+    ::close(worker.seed_fd);
     if (worker.seed) ::kill(worker.process, SIGKILL);
-    ::close(worker.results);
+    ::close(worker.result_fd);
     int status = 0;
     while (::waitpid(worker.process, &status, 0) < 0 && errno == EINTR) {
     }
@@ -237,8 +237,9 @@ class WorkerProcessPool {
   }
 
   void assign_next_seed(Worker& worker, u64 next_seed_to_emit) {
-    const u64 window = 64 * workers_.size();  // limits buffered out-of-order results
-    if (worker.seed || all_seeds_assigned_ || next_seed_ - next_seed_to_emit > window) return;
+    const u64 seeds_ahead_max = 64 * workers_.size();  // limits buffered out-of-order results
+    if (worker.seed || all_seeds_assigned_ || next_seed_ - next_seed_to_emit > seeds_ahead_max)
+      return;
     assign(worker, next_seed_);
     if (next_seed_ == range_.last) all_seeds_assigned_ = true;
     next_seed_ += 1;
@@ -247,7 +248,7 @@ class WorkerProcessPool {
   static void assign(Worker& worker, u64 seed) {
     worker.seed = seed;
     // If the worker has died, receive_result() sees that.
-    while (::send(worker.seeds, &seed, sizeof seed, MSG_NOSIGNAL) < 0 && errno == EINTR) {
+    while (::send(worker.seed_fd, &seed, sizeof seed, MSG_NOSIGNAL) < 0 && errno == EINTR) {
     }
   }
 
@@ -255,7 +256,7 @@ class WorkerProcessPool {
     std::vector<pollfd> files;
     files.reserve(workers_.size());
     for (const Worker& worker : workers_) {
-      files.push_back({.fd = worker.seed ? worker.results : -1, .events = POLLIN, .revents = 0});
+      files.push_back({.fd = worker.seed ? worker.result_fd : -1, .events = POLLIN, .revents = 0});
     }
     if (::poll(files.data(), files.size(), wait_max_ms) < 0) return errno == EINTR;
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -267,28 +268,29 @@ class WorkerProcessPool {
 
   bool receive_result(Worker& worker) {
     SeedResult result{.seed = *worker.seed, .status = RunStatus::crashed, .text = {}};
-    Header header;
-    if (read_all(worker.results, &header, sizeof header)) {
+    ResultHeader header;
+    if (read_all(worker.result_fd, &header, sizeof header)) {
       SNOWFLK_ASSERT(header.seed == result.seed);
       result.status = static_cast<RunStatus>(header.status);
       result.text.resize(header.size);
-      if (!read_all(worker.results, result.text.data(), header.size)) {
+      if (!read_all(worker.result_fd, result.text.data(), header.size)) {
         result.status = RunStatus::crashed;
       }
     }
     worker.seed.reset();
-    bool is_alive = true;
+    bool has_live_worker = true;
     if (result.status != RunStatus::finished) {
       const int status = stop(worker);
       if (result.status == RunStatus::crashed) result.text = describe_wait_status(status);
-      is_alive = spawn(worker);
-      if (is_alive && was_killed(status) && kills_by_seed_[result.seed]++ < kRetriesAfterKill) {
+      has_live_worker = spawn(worker);
+      if (has_live_worker && was_killed(status) &&
+          kills_by_seed_[result.seed]++ < kRetriesAfterKill) {
         assign(worker, result.seed);
         return true;
       }
     }
     pending_results_.emplace(result.seed, std::move(result));
-    return is_alive;
+    return has_live_worker;
   }
 
   SeedRange range_;
@@ -325,7 +327,7 @@ void discard_stderr() {
 }
 
 void abort_worker_run(std::string_view text) {
-  if (worker_context().results >= 0) exit_with_assertion(text);
+  if (worker_context().result_fd >= 0) exit_with_assertion(text);
 }
 
 bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,

@@ -147,7 +147,7 @@ class KeyRowsJsonWriter {
       if (++names <= kKeyNamesShownMax) json_.value(word_label(name));
     }
     json_.end_array().member("joined", names).member("verdict", name_of(key.linearizability));
-    json_.member("proven", key.is_proven).member("operations", rows.size());
+    json_.member("proven", key.is_proven_longest).member("operations", rows.size());
     json_.member("ordered", key.order.size()).key("rows").begin_array();
     const auto blocked_operation = std::ranges::find_if(
         rows, [&](const auto& row) { return row.id == key.blocked_operation; });
@@ -229,9 +229,9 @@ std::string history_page(const History& history, std::span<const KeyLinearizatio
                                                                               : rows_per_key);
   }
   json.end_array().end_object();
-  constexpr std::array<std::string_view, 1> kNone{""};
+  constexpr std::array<std::string_view, 1> kNoNames{""};
   return PageData{0}.pack(std::string{header_fields} + ",\"history\":" + text,
-                          {.kinds = kNone, .messages = kNone});
+                          {.kinds = kNoNames, .messages = kNoNames});
 }
 
 }  // namespace snowflk::sim::page

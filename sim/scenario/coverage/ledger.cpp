@@ -115,21 +115,21 @@ void FaultCoverageCounts::add(const FaultCoverageCounts& other) {
 // A fault is attributed to the phases just before it, because a crashed node has no phase.
 void FaultCoverageCollector::event(const World& world, const StepRecord& record) {
   track_pending_reads(world, record);
-  FiredFaults new_faults{};
+  FaultCounts new_faults{};
   count_fault(record.what, new_faults);
-  FiredFaults current_counters{};
+  FaultCounts current_counters{};
   add_counters(world, current_counters);
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
     new_faults[at] += current_counters[at] - previous_counters_[at];
   }
   previous_counters_ = current_counters;
-  if (new_faults != FiredFaults{}) add(new_faults, record.node);
+  if (new_faults != FaultCounts{}) add(new_faults, record.node);
   phases_by_node_.resize(world.size() + 1);
   if (record.node.nobody()) return;
   phases_by_node_[record.node.value] = phases_of(world, record.node);
 }
 
-void FaultCoverageCollector::add(const FiredFaults& new_faults, NodeId target) {
+void FaultCoverageCollector::add(const FaultCounts& new_faults, NodeId target) {
   Phases phases{};
   for (u32 id = 1; id < phases_by_node_.size(); ++id) {
     if (target.nobody() || target.value == id) phases |= phases_by_node_[id];
@@ -179,14 +179,15 @@ std::size_t expected_fault_phase_count() {
 std::vector<std::string> coverage_case_names() { return coverage_gaps(FaultCoverageCounts{}); }
 
 std::vector<u64> coverage_case_counts(const FaultCoverageCounts& counts) {
-  std::vector<u64> row;
+  std::vector<u64> case_counts;
   for_each_expected_fault_phase([&](std::size_t fault, std::size_t phase) {
-    row.push_back(counts.hits_by_fault_and_phase[fault][phase]);
+    case_counts.push_back(counts.hits_by_fault_and_phase[fault][phase]);
   });
   for (const u8 outcomes : counts.point_outcomes) {
-    for (const u8 outcome_bit : kOutcomeBits) row.push_back((outcomes & outcome_bit) != 0 ? 1 : 0);
+    for (const u8 outcome_bit : kOutcomeBits)
+      case_counts.push_back((outcomes & outcome_bit) != 0 ? 1 : 0);
   }
-  return row;
+  return case_counts;
 }
 
 std::string fault_coverage_json(const FaultCoverageCounts& counts, u64 seeds) {

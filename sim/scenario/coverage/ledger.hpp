@@ -37,7 +37,7 @@ inline constexpr std::size_t kProtocolPhaseCount =
 SNOWFLK_NAMES(ProtocolPhase, election, replication, commit, apply, durability, rotation, recovery,
               reads, snapshot, merge, install, repair, rest);
 
-/// Hit counts by fault class (in FiredFaults order) and phase, and coverage point outcomes.
+/// Hit counts by fault class (in FaultCounts order) and phase, and coverage point outcomes.
 struct FaultCoverageCounts {
   std::array<std::array<u64, kProtocolPhaseCount>, kFaultCounterCount> hits_by_fault_and_phase{};
   PointOutcomes point_outcomes = PointOutcomes(all_coverage_points().size());
@@ -53,12 +53,12 @@ class FaultCoverageCollector final : public Watcher {
   }
 
  private:
-  void add(const FiredFaults& new_faults, NodeId target);
+  void add(const FaultCounts& new_faults, NodeId target);
   void track_pending_reads(const World& world, const StepRecord& record);
 
   FaultCoverageCounts counts_;
   CoveragePointRecorder point_recorder_;
-  FiredFaults previous_counters_{};  // fault counters as of the previous event
+  FaultCounts previous_counters_{};  // fault counters as of the previous event
   std::vector<std::bitset<kProtocolPhaseCount>>
       phases_by_node_;              // by node: its phases after its last event
   std::vector<bool> read_pending_;  // per client: whether a read is pending

@@ -75,15 +75,16 @@ std::string with_pinned_release(std::string_view text, const Scenario& scenario)
   constexpr std::string_view kQuotedCurrentRelease = "\"current\"";
   const std::string pinned = json_text(kCurrentRelease);
   // The value is replaced in place, so that error messages keep their line numbers.
-  std::string plain = to_strict_json(text).value();
-  for (auto at = plain.find(kQuotedCurrentRelease); at != std::string::npos;
-       at = plain.find(kQuotedCurrentRelease, at + 1)) {
-    const std::string_view before{plain.data(), plain.find_last_not_of(": \t\r\n", at - 1) + 1};
+  std::string strict_json = to_strict_json(text).value();
+  for (auto at = strict_json.find(kQuotedCurrentRelease); at != std::string::npos;
+       at = strict_json.find(kQuotedCurrentRelease, at + 1)) {
+    const std::string_view before{strict_json.data(),
+                                  strict_json.find_last_not_of(": \t\r\n", at - 1) + 1};
     if (!before.ends_with("\"release\"")) continue;
-    std::string edited = std::string{plain}.replace(at, kQuotedCurrentRelease.size(), pinned);
+    std::string edited = std::string{strict_json}.replace(at, kQuotedCurrentRelease.size(), pinned);
     if (text_member(parse_json(edited).value(), "release") != "current") return edited;
   }
-  return plain;
+  return strict_json;
 }
 
 ClockOptions clock_defaults(u32 format_version) {

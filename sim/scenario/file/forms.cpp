@@ -31,9 +31,9 @@ constexpr ValueShape shape_of(std::string_view field) {
   if (field == "long_value_bytes") return integer_shape(0, 1'000'000);
   if (field == "upgrade_ahead_max") return integer_shape(1, kVersionOffsetMax);
   if (field == "value_bytes") return integer_shape(0, 60'000);
-  for (const BoundRow& row : kBoundRows) {
-    if (field != row.field.name) continue;
-    return integer_shape(static_cast<i64>(row.least), static_cast<i64>(row.most));
+  for (const BoundRow& spec : kBoundRows) {
+    if (field != spec.field.name) continue;
+    return integer_shape(static_cast<i64>(spec.least), static_cast<i64>(spec.most));
   }
   if constexpr (std::is_same_v<Member, Duration>) return kDurationShape;
   if constexpr (std::is_same_v<Member, bool>) return kBooleanShape;
@@ -63,7 +63,7 @@ ObjectSchema options_schema(const Options& defaults) {
                             .help_text = field.help,
                             .default_value = format_default(field.name, defaults.*field.member)});
   };
-  with_fields<Options>([&](const auto&... field) { (add(field), ...); });
+  apply_to_fields<Options>([&](const auto&... field) { (add(field), ...); });
   return form;
 }
 
@@ -101,8 +101,9 @@ const ObjectSchema& start_schema() {
       .name = "a starting state",
       .keys = {
           {"term", kNumberShape, "The current term; the term of the last entry by default"},
-          {"vote", kVoterShape, "The node that this node voted for in its current term; 0: none"},
-          {"log", kTermsShape,
+          {"vote", kNodeOrNoneShape,
+           "The node that this node voted for in its current term; 0: none"},
+          {"log", kTermListShape,
            "The terms of the node's log entries from index 1 on; each entry sets key x to its own "
            "index"},
           {"members", kTextsByNameShape,
@@ -112,7 +113,7 @@ const ObjectSchema& start_schema() {
           {"commit", kNumberShape,
            "The node's commit index; by default the \"snapshot\" index, else 1 if \"learners\" is "
            "set, else 0"},
-          {"snapshot", kTermShape,
+          {"snapshot", kPositiveIntegerShape,
            "The log is compacted up to this index, and a snapshot covers all committed entries. "
            "This needs node.compacts_on_request"}}};
   return kSchema;
@@ -121,15 +122,16 @@ const ObjectSchema& start_schema() {
 const ObjectSchema& crash_point_schema() {
   static const ObjectSchema kSchema{
       .name = "a crash point",
-      .keys = {
-          {"event", kTermShape, "The number of the event during which the node crashes", true},
-          {"node", integer_shape(1, 9), "The node that crashes", true},
-          {"at", word_shape(crash_trigger_names()),
-           "The node crashes right before or after this kind of I/O action (effect)", true},
-          {"nth", kTermShape, "Crash at the nth such I/O action within the event; 1 by default"},
-          {"keep", kDigitsShape,
-           "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
-           "step; by default only the process crashes"}}};
+      .keys = {{"event", kPositiveIntegerShape,
+                "The number of the event during which the node crashes", true},
+               {"node", integer_shape(1, 9), "The node that crashes", true},
+               {"at", word_shape(crash_trigger_names()),
+                "The node crashes right before or after this kind of I/O action (effect)", true},
+               {"nth", kPositiveIntegerShape,
+                "Crash at the nth such I/O action within the event; 1 by default"},
+               {"keep", kDigitsShape,
+                "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
+                "step; by default only the process crashes"}}};
   return kSchema;
 }
 
@@ -152,7 +154,7 @@ const ObjectSchema& priorities_schema() {
            "The PCT (probabilistic concurrency testing) depth: the number of priority changes plus "
            "one",
            true},
-          {"steps", kTermShape,
+          {"steps", kPositiveIntegerShape,
            "Number of events, from the start of the run, that are scheduled by priority", true},
           {"window", kDurationShape,
            "An event may overtake the earliest pending event if it is due at most this much later",
@@ -276,10 +278,10 @@ const ObjectSchema& step_schema() {
       form.keys.push_back(Key{.name = key.name, .shape = key.shape, .help_text = key.help_text});
     };
     for (const StepKey& key : common_step_keys()) add(key);
-    for (const VerbRow& row : verb_rows()) {
-      add(row.key);
-      for (const std::string_view name : row.needs) add(argument_key(name));
-      for (const std::string_view name : row.optional_keys) add(argument_key(name));
+    for (const VerbSpec& spec : verb_specs()) {
+      add(spec.key);
+      for (const std::string_view name : spec.needs) add(argument_key(name));
+      for (const std::string_view name : spec.optional_keys) add(argument_key(name));
     }
     return form;
   }();

@@ -8,7 +8,7 @@
 namespace snowflk::sim::scenario {
 
 const ObjectSchema& scenario_schema();
-/// The schema of a script step, derived from verb_rows().
+/// The schema of a script step, derived from verb_specs().
 const ObjectSchema& step_schema();
 
 /// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for

@@ -66,20 +66,21 @@ bool refers_to_nodes(const Scenario& scenario) {
 }
 
 void limit_faulty_nodes(const Value& file, WorldOptions& options) {
-  const u32 minority = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
+  const u32 minority_size = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
   u32& maximum = options.faults.corruptible_nodes_max;
   // Only one kind of generated single-node world enables corruption, and does so deliberately.
   const bool is_generated_single_node =
       options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
   if (!file_sets_option(file, "faults", "rot_nodes_max") && !is_generated_single_node) {
-    maximum = std::min(maximum, options.safety_only ? options.nodes : minority);
+    maximum = std::min(maximum, options.safety_only ? options.nodes : minority_size);
   }
   if (file.find("nodes") == nullptr) maximum = std::min(maximum, options.nodes);
   if (!file_sets_option(file, "disk", "weak_nodes")) {
     options.disk.weak_nodes = std::min(options.disk.weak_nodes, options.nodes);
   }
   if (!file_sets_option(file, "faults", "left_out_max")) {
-    options.faults.permanent_faults_max = std::min(options.faults.permanent_faults_max, minority);
+    options.faults.permanent_faults_max =
+        std::min(options.faults.permanent_faults_max, minority_size);
   }
 }
 
@@ -171,7 +172,7 @@ WorldOptions fault_free_options(const Scenario& scenario) {
     options.disk.read_mean = options.disk.write_mean = options.disk.sync_mean = Duration{0};
   }
   if (scenario.type->newest_version() > 1) {
-    options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
+    options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kMinProtocolVersion);
   }
   options.disk.queued_counts_as_in_flight = scenario.held_disk_op_is_in_flight;
   return options;

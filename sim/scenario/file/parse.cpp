@@ -159,9 +159,10 @@ std::optional<ParseError> read_expectations(const Value& file, const Names& name
 // option group on its own.
 ParseError locate_option_error(const Scenario& scenario, const WorldOptions& options,
                                std::string reason) {
-  WorldOptions newer = options;
-  newer.node.minor = node_defaults(kNewestScenarioFormat).minor;
-  if (defaults_to_old_release(scenario) && !invalid(newer)) reason += ": " + release_key_hint();
+  WorldOptions with_newer_release = options;
+  with_newer_release.node.minor = node_defaults(kNewestScenarioFormat).minor;
+  if (defaults_to_old_release(scenario) && !invalid(with_newer_release))
+    reason += ": " + release_key_hint();
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {

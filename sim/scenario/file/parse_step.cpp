@@ -22,23 +22,23 @@ std::optional<ParseError> find_verb(const Value& value, Step& step) {
     return ParseError{
         .line = value.line, .path = step.path + std::move(key), .text = std::move(reason)};
   };
-  const VerbRow* row = nullptr;
-  for (const VerbRow& candidate : verb_rows()) {
+  const VerbSpec* spec = nullptr;
+  for (const VerbSpec& candidate : verb_specs()) {
     if (value.find(candidate.key.name) == nullptr) continue;
-    if (row != nullptr) {
+    if (spec != nullptr) {
       return make_error("",
                         fmt::format("a step has one verb, but this one has two: \"{}\" and \"{}\"",
-                                    row->key.name, candidate.key.name));
+                                    spec->key.name, candidate.key.name));
     }
-    row = &candidate;
+    spec = &candidate;
   }
-  if (row != nullptr) step.set_verb(row->verb);
+  if (spec != nullptr) step.set_verb(spec->verb);
   for (const std::string& key : value.keys) {
     if (std::ranges::count(common_step_keys(), key, &StepKey::name) != 0) continue;
-    if (row == nullptr) return make_error("", fmt::format("\"{}\" needs a verb", key));
-    if (key == row->key.name || row->needs.has(key) || row->optional_keys.has(key)) continue;
+    if (spec == nullptr) return make_error("", fmt::format("\"{}\" needs a verb", key));
+    if (key == spec->key.name || spec->needs.has(key) || spec->optional_keys.has(key)) continue;
     return make_error("." + key,
-                      fmt::format("\"{}\" cannot be combined with \"{}\"", key, row->key.name));
+                      fmt::format("\"{}\" cannot be combined with \"{}\"", key, spec->key.name));
   }
   if (value.keys.empty()) {
     return make_error("", "a step needs a verb, such as \"run\" or \"expect\"");
@@ -60,11 +60,11 @@ std::optional<ParseError> validate_step_arguments(const StepParseContext& text) 
         "as", fmt::format("\"{}\" is reserved for selecting nodes, so it cannot be a name", alias));
   }
   if (text.step.verb == Verb::none) return std::nullopt;
-  const VerbRow& row = row_of(text.step.verb);
-  for (const std::string_view key : row.needs) {
+  const VerbSpec& spec = row_of(text.step.verb);
+  for (const std::string_view key : spec.needs) {
     if (!text.has(key)) return text.missing_key_error(key);
   }
-  return row.validate == nullptr ? std::nullopt : row.validate(text);
+  return spec.validate == nullptr ? std::nullopt : spec.validate(text);
 }
 
 void resolve_node_id(NodeRef& ref, const Names& names) {

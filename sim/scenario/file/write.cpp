@@ -59,7 +59,7 @@ std::string option_group_json(const Options& options, const Options& baseline) {
     if (member == default_value) return;
     members.add(field == "minor" ? "release" : key_of_field(field), value_text(field, member));
   };
-  with_fields<Options>([&](const auto&... field) {
+  apply_to_fields<Options>([&](const auto&... field) {
     (add(field.name, options.*field.member, baseline.*field.member), ...);
   });
   return members.object("");
@@ -165,12 +165,12 @@ std::string write_step(Step step) {
   };
   for (const StepKey& key : common_step_keys()) add_if_set(key);
   if (step.verb == Verb::none) return members.object();
-  const VerbRow& row = row_of(step.verb);
-  members.add(row.key.name, write_value(row.key, step));
-  for (const std::string_view name : row.needs) {
+  const VerbSpec& spec = row_of(step.verb);
+  members.add(spec.key.name, write_value(spec.key, step));
+  for (const std::string_view name : spec.needs) {
     members.add(name, write_value(argument_key(name), step));
   }
-  for (const std::string_view name : row.optional_keys) add_if_set(argument_key(name));
+  for (const std::string_view name : spec.optional_keys) add_if_set(argument_key(name));
   return members.object();
 }
 

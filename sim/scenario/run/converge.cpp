@@ -14,11 +14,11 @@ void release_held_events(RunState& run) {
   ScriptControls controls = run.controls();
   controls.stop_holding_all();
   controls.hold_streams(false);
-  std::vector<u64> held;
+  std::vector<u64> held_message_numbers;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
-    held.push_back(message.number);
+    held_message_numbers.push_back(message.number);
   }
-  for (const u64 number : held) controls.deliver(number);
+  for (const u64 number : held_message_numbers) controls.deliver(number);
   for (const NodeId id : run.world.nodes()) {
     controls.hold_timers(id, false);
     controls.hold_disk(id, bitcask::Lane::log, false);

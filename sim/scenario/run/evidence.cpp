@@ -12,7 +12,7 @@ namespace {
 
 template <class Counts>
 void add_fields(const Counts& addend, Counts& sum) {
-  with_fields<Counts>(
+  apply_to_fields<Counts>(
       [&](const auto&... field) { ((sum.*field.member += addend.*field.member), ...); });
 }
 
@@ -114,8 +114,8 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   const auto count = [](bool condition) -> u64 { return condition ? 1 : 0; };
   const bool plans_crashes =
       options.faults.process_crash_every + options.faults.machine_crash_every != Duration{0};
-  const u64 crashes = run.fired[fault_counter_index(FaultClass::process_crash)] +
-                      run.fired[fault_counter_index(FaultClass::machine_crash)];
+  const u64 crashes = run.fault_counts[fault_counter_index(FaultClass::process_crash)] +
+                      run.fault_counts[fault_counter_index(FaultClass::machine_crash)];
   const bool has_clients = options.workload.clients != 0 && options.workload.operations != 0;
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   const bool is_random = scenario.swarm && scenario.script.empty();
@@ -130,12 +130,13 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
                     .excused_runs = count(!run.violation && !run.convergence_skip_reason.empty()),
                     .undecided_runs = count(!run.violation && run.checks->search_hit_limit()),
                     .unchecked_runs = count(skip_reason == SkipReason::search_limit),
-                    .elections_won = run.tally.count(raft::BecameLeader::kName),
+                    .elections_won = run.event_counts.count(raft::BecameLeader::kName),
                     .skipped_steps = run.skipped_step_indexes.size(),
                     .operations = count_operations(run.world.history(), run.history_events_at_heal),
                     .warnings = run.checks->warnings()};
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
-    if (run.fired[at] != 0) evidence.faults.emplace(fault_counter_name(at), run.fired[at]);
+    if (run.fault_counts[at] != 0)
+      evidence.faults.emplace(fault_counter_name(at), run.fault_counts[at]);
   }
   if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
   if (const auto* states = run.world.system().declared_states(options.user_code)) {

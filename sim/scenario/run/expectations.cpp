@@ -94,10 +94,11 @@ Mismatch raft_state_mismatch(const ScenarioExpectation& expectation, const RaftV
       {ExpectationKind::commit, "commit index", raft.commit.value, expect_equal_number},
       {ExpectationKind::commit_min, "commit index", raft.commit.value, expect_at_least},
       {ExpectationKind::commit_max, "commit index", raft.commit.value, expect_at_most}};
-  const auto* row = std::ranges::find(comparisons, expectation.subject, &Comparison::subject);
-  SNOWFLK_ASSERT(row != std::end(comparisons));
-  return row->compare(fmt::format("the {} of {}", row->name, node_name), expectation.number,
-                      row->found);
+  const auto* comparison =
+      std::ranges::find(comparisons, expectation.subject, &Comparison::subject);
+  SNOWFLK_ASSERT(comparison != std::end(comparisons));
+  return comparison->compare(fmt::format("the {} of {}", comparison->name, node_name),
+                             expectation.number, comparison->found);
 }
 
 Mismatch field_mismatch(const ScenarioExpectation& expectation, const SimNode& node,
@@ -142,8 +143,9 @@ Mismatch node_mismatch(const ScenarioExpectation& expectation, const World& worl
       expectation.subject == ExpectationKind::role_not) {
     const std::string_view found = role_of(world, node);
     const bool must_match = expectation.subject == ExpectationKind::role;
-    const bool listed = std::ranges::find(expectation.words, found) != expectation.words.end();
-    if (listed == must_match) return std::nullopt;
+    const bool role_is_listed =
+        std::ranges::find(expectation.words, found) != expectation.words.end();
+    if (role_is_listed == must_match) return std::nullopt;
     if (!must_match) {
       return fmt::format("{} is {}, expected none of: {}", node_name, found,
                          fmt::join(expectation.words, ", "));
@@ -305,10 +307,10 @@ Mismatch expect_count_at_most(std::string_view label, u64 found, u64 maximum) {
   return fmt::format("{} {} times, expected {} at most", label, found, maximum);
 }
 
-Mismatch count_mismatch(const ScenarioExpectation& expectation, const RunEventCounts& tally,
+Mismatch count_mismatch(const ScenarioExpectation& expectation, const RunEventCounts& event_counts,
                         const Bindings& bindings) {
   const NodeId node = targets_one_node(expectation) ? bindings.node(expectation.node) : NodeId{};
-  const u64 found = tally.count(expectation.word, node);
+  const u64 found = event_counts.count(expectation.word, node);
   const std::string label = expectation.word + (node.nobody() ? "" : " at " + bindings.print(node));
   if (expectation.subject == ExpectationKind::events_max ||
       expectation.subject == ExpectationKind::events_max_at) {
@@ -377,13 +379,14 @@ std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_
 }
 
 std::optional<std::string> expectation_failure(const ScenarioExpectation& expectation,
-                                               const World& world, const RunEventCounts& tally,
+                                               const World& world,
+                                               const RunEventCounts& event_counts,
                                                const Bindings& bindings) {
   if (names_current_leader(expectation, bindings)) {
     if (world.leader().nobody()) return std::string{kNoLeaderMessage};
     Bindings with_leader = bindings;
     with_leader.bind_node(kLeaderName, world.leader());
-    return expectation_failure(expectation, world, tally, with_leader);
+    return expectation_failure(expectation, world, event_counts, with_leader);
   }
   switch (expectation.subject) {
     case ExpectationKind::role:
@@ -416,21 +419,21 @@ std::optional<std::string> expectation_failure(const ScenarioExpectation& expect
       return targets_one_node(expectation) ? node_mismatch(expectation, world, bindings)
                                            : term_max_mismatch(expectation, world, bindings);
     case ExpectationKind::leaders_per_term_max: {
-      const RunEventCounts::TermLeaders worst_term = tally.term_with_most_leaders();
+      const RunEventCounts::TermLeaders worst_term = event_counts.term_with_most_leaders();
       if (worst_term.leaders <= expectation.number) return std::nullopt;
       return fmt::format("term {} had {} leaders, expected {} at most", worst_term.term.value,
                          worst_term.leaders, expectation.number);
     }
     case ExpectationKind::elections_max:
-      return expect_count_at_most("nodes started an election", tally.count("election_started"),
-                                  expectation.number);
+      return expect_count_at_most("nodes started an election",
+                                  event_counts.count("election_started"), expectation.number);
     case ExpectationKind::leaderships_max:
-      return expect_count_at_most("nodes became leader", tally.count("became_leader"),
+      return expect_count_at_most("nodes became leader", event_counts.count("became_leader"),
                                   expectation.number);
     case ExpectationKind::events_min_at:
     case ExpectationKind::events_max_at:
     case ExpectationKind::events_min:
-    case ExpectationKind::events_max: return count_mismatch(expectation, tally, bindings);
+    case ExpectationKind::events_max: return count_mismatch(expectation, event_counts, bindings);
   }
   SNOWFLK_ASSERT(false);
   return std::nullopt;

@@ -47,7 +47,8 @@ std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_
 
 /// Returns a failure message, or nullopt if the expectation holds.
 std::optional<std::string> expectation_failure(const ScenarioExpectation& expectation,
-                                               const World& world, const RunEventCounts& tally,
+                                               const World& world,
+                                               const RunEventCounts& event_counts,
                                                const Bindings& bindings);
 
 }  // namespace snowflk::sim::scenario

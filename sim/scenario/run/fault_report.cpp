@@ -40,7 +40,7 @@ void add(const Options& options, std::vector<EnabledFault>& faults) {
       faults.push_back({std::string{fault_name(field.name)}, rate_text(field.name, member)});
     }
   };
-  with_fields<Options>([&](const auto&... field) { (add_if_enabled(field), ...); });
+  apply_to_fields<Options>([&](const auto&... field) { (add_if_enabled(field), ...); });
 }
 
 /// These faults are counted by event, because other classes and scripts cause them too. For
@@ -53,50 +53,50 @@ constexpr bool is_counted_by_events(FaultClass kind) {
 
 }  // namespace
 
-void count_fault(const EventPayload& what, FiredFaults& fired) {
+void count_fault(const EventPayload& what, FaultCounts& fault_counts) {
   using enum FaultClass;
-  const auto count = [&](FaultClass kind) { fired[fault_counter_index(kind)] += 1; };
+  const auto count = [&](FaultClass kind) { fault_counts[fault_counter_index(kind)] += 1; };
   std::visit(
-      Overloaded{[&](const NodeCrashed& e) {
-                   count(e.kind == CrashKind::process ? process_crash : machine_crash);
-                 },
-                 [&](const ClusterSplit&) { count(partition); },
-                 [&](const DiskBitFlipped&) { count(rot); },
-                 [&](const SectorFaultInjected& e) {
-                   if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
-                 },
-                 [&](const FileLost&) { count(lost_file); },
-                 [&](const NodeUpgraded&) { count(upgrade); },
-                 [&](const RangeDamaged&) { count(damaged_range); },
-                 [&](const NodeFailedPermanently&) { fired[fault_counter_index("left_out")] += 1; },
-                 [](const auto&) {}},
+      Overloaded{
+          [&](const NodeCrashed& e) {
+            count(e.kind == CrashKind::process ? process_crash : machine_crash);
+          },
+          [&](const ClusterSplit&) { count(partition); },
+          [&](const DiskBitFlipped&) { count(rot); },
+          [&](const SectorFaultInjected& e) {
+            if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
+          },
+          [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
+          [&](const RangeDamaged&) { count(damaged_range); },
+          [&](const NodeFailedPermanently&) { fault_counts[fault_counter_index("left_out")] += 1; },
+          [](const auto&) {}},
       what);
 }
 
-void add_counters(const World& world, FiredFaults& fired) {
+void add_counters(const World& world, FaultCounts& fault_counts) {
   const NetworkCounters& network = world.links().network().counters();
-  fired[fault_counter_index("loss")] += network.lost;
-  fired[fault_counter_index("duplicate")] += network.duplicated;
-  fired[fault_counter_index("flip")] += network.damaged;
-  fired[fault_counter_index("queue")] += network.queue_drops;
-  fired[fault_counter_index("straggler")] += network.delayed_duplicate_count;
-  fired[fault_counter_index("late_answer")] += network.delayed_reply_copies;
-  fired[fault_counter_index("impossible")] += network.impossible;
+  fault_counts[fault_counter_index("loss")] += network.lost;
+  fault_counts[fault_counter_index("duplicate")] += network.duplicated;
+  fault_counts[fault_counter_index("flip")] += network.damaged;
+  fault_counts[fault_counter_index("queue")] += network.queue_drops;
+  fault_counts[fault_counter_index("straggler")] += network.delayed_duplicate_count;
+  fault_counts[fault_counter_index("late_answer")] += network.delayed_reply_copies;
+  fault_counts[fault_counter_index("impossible")] += network.impossible;
   for (u32 id = 1; id <= world.size(); ++id) {
     const DiskCounters& disk = world.host(NodeId{id}).disk.counters();
-    fired[fault_counter_index("write_error")] += disk.write_errors;
-    fired[fault_counter_index("sync_error")] += disk.sync_errors;
-    fired[fault_counter_index("read_error")] += disk.read_errors;
-    fired[fault_counter_index("short_write")] += disk.short_writes;
-    fired[fault_counter_index("short_read")] += disk.short_reads;
-    fired[fault_counter_index("writeback")] += disk.writebacks;
-    fired[fault_counter_index("no_space")] += disk.no_space;
-    fired[fault_counter_index("garbage")] += disk.garbage;
-    fired[fault_counter_index("lying_sync")] += disk.ignored_syncs;
+    fault_counts[fault_counter_index("write_error")] += disk.write_errors;
+    fault_counts[fault_counter_index("sync_error")] += disk.sync_errors;
+    fault_counts[fault_counter_index("read_error")] += disk.read_errors;
+    fault_counts[fault_counter_index("short_write")] += disk.short_writes;
+    fault_counts[fault_counter_index("short_read")] += disk.short_reads;
+    fault_counts[fault_counter_index("writeback")] += disk.writebacks;
+    fault_counts[fault_counter_index("no_space")] += disk.no_space;
+    fault_counts[fault_counter_index("garbage")] += disk.garbage;
+    fault_counts[fault_counter_index("lying_sync")] += disk.ignored_syncs;
   }
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (is_counted_by_events(row.kind)) continue;
-    fired[fault_counter_index(row.kind)] += world.faults().counted(row.kind);
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    if (is_counted_by_events(spec.kind)) continue;
+    fault_counts[fault_counter_index(spec.kind)] += world.faults().counted(spec.kind);
   }
 }
 
@@ -110,10 +110,10 @@ std::vector<EnabledFault> enabled_faults(const WorldOptions& options) {
   };
   add_probability("empty", options.workload.empty_ppm);
   add_probability("loyal", options.workload.pinned_client_ppm);
-  for (const BoundRow& row : kBoundRows) {
-    const u64 bound = options.node.*row.field.member;
-    if (bound == kDefaultNodeLimits.*row.field.member) continue;
-    faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
+  for (const BoundRow& spec : kBoundRows) {
+    const u64 bound = options.node.*spec.field.member;
+    if (bound == kDefaultNodeLimits.*spec.field.member) continue;
+    faults.push_back({std::string{fault_name(spec.field.name)}, fmt::format("{}", bound)});
   }
   add_probability("drift", options.clock.drift_ppm_max);
   if (options.clock.wall_offset_max != Duration{0}) {
@@ -164,14 +164,15 @@ std::string format_generated_options(const WorldOptions& options) {
   return text;
 }
 
-void add_fault_counts(const FiredFaults& run, FiredFaults& sum) {
+void add_fault_counts(const FaultCounts& run, FaultCounts& sum) {
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) sum[at] += run[at];
 }
 
-std::string format_fault_counts(const FiredFaults& fired) {
+std::string format_fault_counts(const FaultCounts& fault_counts) {
   std::string text;
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
-    if (fired[at] != 0) text += fmt::format(" {}={}", fault_counter_name(at), fired[at]);
+    if (fault_counts[at] != 0)
+      text += fmt::format(" {}={}", fault_counter_name(at), fault_counts[at]);
   }
   return text.empty() ? "nothing" : text.substr(1);
 }

@@ -32,12 +32,13 @@ constexpr std::string_view fault_counter_name(std::size_t counter_index) {
 }
 
 /// Occurrences of each kind of fault, whether random or scripted. Indexed by `fault_counter_index`.
-using FiredFaults = std::array<u64, kFaultCounterCount>;
+using FaultCounts = std::array<u64, kFaultCounterCount>;
 
 /// Counts the event if it is a fault with several possible causes, such as a crash.
-void count_fault(const EventPayload& what, FiredFaults& fired);
-/// Adds the cumulative network, disk and fault class counters. Call at most once per `fired`.
-void add_counters(const World& world, FiredFaults& fired);
+void count_fault(const EventPayload& what, FaultCounts& fault_counts);
+/// Adds the cumulative network, disk and fault class counters. Call at most once per
+/// `fault_counts`.
+void add_counters(const World& world, FaultCounts& fault_counts);
 
 /// Whether an option enables faults: true for probabilities, intervals and limits, but not for
 /// fault durations or for rot_nodes_max, which several classes share.
@@ -64,8 +65,8 @@ std::vector<EnabledFault> enabled_faults(const WorldOptions& options);
 /// Formats the generated options: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3%".
 std::string format_generated_options(const WorldOptions& options);
 /// Adds one run's fault counts to `sum`.
-void add_fault_counts(const FiredFaults& run, FiredFaults& sum);
+void add_fault_counts(const FaultCounts& run, FaultCounts& sum);
 /// Formats the non-zero counts: "loss=120 process_crash=3".
-std::string format_fault_counts(const FiredFaults& fired);
+std::string format_fault_counts(const FaultCounts& fault_counts);
 
 }  // namespace snowflk::sim::scenario

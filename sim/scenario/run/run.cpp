@@ -69,7 +69,7 @@ bool run_after_script(RunState& run) {
 
 bool check_expectations(RunState& run, std::span<const ScenarioExpectation> expectations) {
   for (const ScenarioExpectation& expectation : expectations) {
-    const auto reason = expectation_failure(expectation, run.world, run.tally, run.bindings);
+    const auto reason = expectation_failure(expectation, run.world, run.event_counts, run.bindings);
     if (!reason) continue;
     run.fail(ViolationKind::safety, "expectation",
              fmt::format("{} (line {}): {}", expectation.path, expectation.line, *reason));
@@ -139,9 +139,9 @@ void RunState::check_crash_point(const StepRecord& record) {
 
 bool RunState::process_record(const StepRecord& record) {
   if (armed_crash) check_crash_point(record);
-  tally.observe(record);
+  event_counts.observe(record);
   checks->observe_faults(world, record);
-  count_fault(record.what, fired);
+  count_fault(record.what, fault_counts);
   if (watcher != nullptr) watcher->event(world, record);
   if (watcher != nullptr && !watcher->should_keep_running()) {
     fail(ViolationKind::mistake, std::string{kRunStoppedProperty}, "the watcher ended the run");
@@ -272,7 +272,7 @@ void finish(RunState& run) {
     show_failed_probe(run.world, *run.checks, run.violation->sentence, *run.watcher);
   }
   if (run.watcher != nullptr) run.watcher->ended(run.world);
-  add_counters(run.world, run.fired);
+  add_counters(run.world, run.fault_counts);
   if (!run.crash_point_reached && run.scenario->checked) check_expected_verdict(run);
 }
 
@@ -307,7 +307,7 @@ RunResult run_with_options(const Scenario& scenario, const WorldOptions& options
       .end = run.world.now(),
       .digest = run.world.digest(),
       .state = state,
-      .faults = run.fired,
+      .faults = run.fault_counts,
       .answers = count_command_replies(run.world.history(), kv::service_of(options.type)),
       .steps_done = run.steps_done,
       .is_outside_fault_model = run.is_outside_fault_model ||

@@ -78,7 +78,7 @@ struct RunResult {
   VirtualTime end;
   Digest digest;
   std::optional<Digest> state;  // digest of the final state, if requested
-  FiredFaults faults{};         // occurrences of each kind of fault
+  FaultCounts faults{};         // occurrences of each kind of fault
   std::vector<CommandReplyCount>
       answers;                 // reply counts per command of a user-defined state machine
   std::size_t steps_done = 0;  // script steps executed, including a failed one

@@ -22,9 +22,9 @@ struct RunStateBase {
   Watcher* watcher;
   BranchExplorer* explorer = nullptr;
   Cloned<Checks> checks;
-  RunEventCounts tally;
-  FiredFaults fired{};
-  u64 scripted_faults = 0;                // faults of the script that `fired` does not count
+  RunEventCounts event_counts;
+  FaultCounts fault_counts{};
+  u64 scripted_faults = 0;                // faults of the script that `fault_counts` does not count
   u64 history_events_at_heal = kNoEvent;  // History::events() when the faults stopped
   Bindings bindings;
   RunSettings settings;

@@ -20,20 +20,20 @@ ObjectSchema event_counts_schema() {
   return form;
 }
 
-struct ExpectationKindRow {
+struct ExpectationKindSpec {
   ExpectationKind subject = ExpectationKind::role;
   std::string_view name;
   ValueShape shape;
   std::string_view description;
 };
 
-std::span<const ExpectationKindRow> expectation_kind_rows() {
+std::span<const ExpectationKindSpec> expectation_kind_specs() {
   using enum ExpectationKind;
   static const ObjectSchema kEventSchema = event_counts_schema();
   static constexpr ValueShape kEventCountsShape = object_shape(kEventSchema);
   static constexpr ValueShape kEventCountsByNodeShape{.kind = Kind::by_node,
                                                       .element = &kEventCountsShape};
-  static constexpr auto kRows = std::to_array<ExpectationKindRow>({
+  static constexpr auto kSpecs = std::to_array<ExpectationKindSpec>({
       {role, "role", kRolesByNodeShape,
        "The role or state of each given node; a list accepts any of its items"},
       {role_not, "role_not", kRolesByNodeShape,
@@ -73,7 +73,7 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
        "or fields"},
       {outcome, "outcome", kOutcomesShape,
        "The outcome of each of these proposals (named client requests)"},
-      {leader, "leader", kVoterShape,
+      {leader, "leader", kNodeOrNoneShape,
        "The leader of the latest term that has one; 0: no node leads"},
       {leaders, "leaders", kNumberShape, "How many nodes are leaders now, in any term"},
       {logs_equal, "logs_equal", kBooleanShape,
@@ -95,7 +95,7 @@ std::span<const ExpectationKindRow> expectation_kind_rows() {
       {events_max_at, "events_max_at", kEventCountsByNodeShape,
        "The maximum count of each of these events at each given node"},
   });
-  return kRows;
+  return kSpecs;
 }
 
 void read_expected(const Value& value, const ValueShape& shape, ScenarioExpectation& parsed) {
@@ -140,17 +140,18 @@ void add_leaf_expectations(const Value& value, const ValueShape& shape, Scenario
 }  // namespace
 
 std::string_view name_of(ExpectationKind subject) {
-  const auto row =
-      std::ranges::find(expectation_kind_rows(), subject, &ExpectationKindRow::subject);
-  SNOWFLK_ASSERT(row != expectation_kind_rows().end());
-  return row->name;
+  const auto spec =
+      std::ranges::find(expectation_kind_specs(), subject, &ExpectationKindSpec::subject);
+  SNOWFLK_ASSERT(spec != expectation_kind_specs().end());
+  return spec->name;
 }
 
 const ObjectSchema& expect_schema() {
   static const ObjectSchema kSchema = [] {
     ObjectSchema form{.name = "an expectation", .keys = {}};
-    for (const ExpectationKindRow& row : expectation_kind_rows()) {
-      form.keys.push_back(Key{.name = row.name, .shape = row.shape, .help_text = row.description});
+    for (const ExpectationKindSpec& spec : expectation_kind_specs()) {
+      form.keys.push_back(
+          Key{.name = spec.name, .shape = spec.shape, .help_text = spec.description});
     }
     return form;
   }();
@@ -161,13 +162,13 @@ std::vector<ScenarioExpectation> parse_expectations(const Value& expectation,
                                                     const std::string& path) {
   std::vector<ScenarioExpectation> expectations;
   for (std::size_t at = 0; at < expectation.items.size(); ++at) {
-    const auto row =
-        std::ranges::find(expectation_kind_rows(), expectation.keys[at], &ExpectationKindRow::name);
-    SNOWFLK_ASSERT(row != expectation_kind_rows().end());
+    const auto spec = std::ranges::find(expectation_kind_specs(), expectation.keys[at],
+                                        &ExpectationKindSpec::name);
+    SNOWFLK_ASSERT(spec != expectation_kind_specs().end());
     ScenarioExpectation parsed;
-    parsed.subject = row->subject;
+    parsed.subject = spec->subject;
     parsed.path = path + "." + expectation.keys[at];
-    add_leaf_expectations(expectation.items[at], row->shape, std::move(parsed), expectations);
+    add_leaf_expectations(expectation.items[at], spec->shape, std::move(parsed), expectations);
   }
   return expectations;
 }

@@ -196,8 +196,8 @@ Result check_scalar(const Value& value, const std::string& path) {
 }
 
 std::string key_hint(const ObjectSchema& form, std::string_view word) {
-  if (const Key* meant = find_key_by_meaning(form, word)) {
-    return fmt::format("; did you mean \"{}\"? {}", meant->name, meant->help_text);
+  if (const Key* synonym_key = find_key_by_synonym(form, word)) {
+    return fmt::format("; did you mean \"{}\"? {}", synonym_key->name, synonym_key->help_text);
   }
   std::vector<std::string_view> known;
   known.reserve(form.keys.size());
@@ -225,8 +225,8 @@ std::optional<std::string> validate_node_ref(std::string_view text, const Names&
       names.nodes, text.substr(0, kQuotedCharsMax), hint(text, known));
 }
 
-const Key* ObjectSchema::find(std::string_view wanted) const {
-  const auto found = std::ranges::find(keys, wanted, &Key::name);
+const Key* ObjectSchema::find(std::string_view key_name) const {
+  const auto found = std::ranges::find(keys, key_name, &Key::name);
   return found == keys.end() ? nullptr : &*found;
 }
 

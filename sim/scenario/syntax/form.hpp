@@ -65,7 +65,7 @@ struct Key {
 struct ObjectSchema {
   std::string_view name;  // "a step", as in "a step has no such key"
   std::vector<Key> keys;
-  [[nodiscard]] const Key* find(std::string_view wanted) const;
+  [[nodiscard]] const Key* find(std::string_view key_name) const;
 };
 
 /// The names that a value may use. Each step of a script can add some.

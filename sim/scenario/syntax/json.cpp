@@ -165,12 +165,12 @@ std::expected<Value, ParseError> parse_json(std::string_view text) {
     return std::unexpected(ParseError{
         .path = {}, .text = fmt::format("the file has more than {} bytes", kFileBytesMax)});
   }
-  const auto plain = to_strict_json(text);
-  if (!plain) return std::unexpected(plain.error());
+  const auto strict_json = to_strict_json(text);
+  if (!strict_json) return std::unexpected(strict_json.error());
   LinePosition position;
   Builder builder{position};
-  const char* const begin = plain->data();
-  const char* const end = begin + plain->size();
+  const char* const begin = strict_json->data();
+  const char* const end = begin + strict_json->size();
   // The builder records the first error, so the return value is redundant.
   static_cast<void>(nlohmann::json::sax_parse(LineCursor{begin, &position},
                                               LineCursor{end, &position}, &builder));

@@ -23,12 +23,13 @@ inline constexpr ValueShape kDurationShape{.kind = Kind::duration};
 inline constexpr ValueShape kFractionShape{.kind = Kind::fraction};
 inline constexpr ValueShape kScalarShape{.kind = Kind::scalar};
 inline constexpr ValueShape kNodeShape{.kind = Kind::node};
-inline constexpr ValueShape kVoterShape{.kind = Kind::voter};
+inline constexpr ValueShape kNodeOrNoneShape{.kind = Kind::voter};
 inline constexpr ValueShape kLinkShape{.kind = Kind::link};
 inline constexpr ValueShape kNumberShape{.kind = Kind::integer, .low = 0, .high = kIndexMax};
-inline constexpr ValueShape kTermShape{.kind = Kind::integer, .low = 1, .high = kIndexMax};
+inline constexpr ValueShape kPositiveIntegerShape{
+    .kind = Kind::integer, .low = 1, .high = kIndexMax};
 
-inline constexpr ValueShape kTermsShape{.kind = Kind::list, .element = &kTermShape};
+inline constexpr ValueShape kTermListShape{.kind = Kind::list, .element = &kPositiveIntegerShape};
 inline constexpr ValueShape kScalarsShape{.kind = Kind::list, .element = &kScalarShape};
 inline constexpr ValueShape kLinksShape{.kind = Kind::one_or_list, .element = &kLinkShape};
 inline constexpr ValueShape kNodeOrAllShape{.kind = Kind::member};
@@ -49,12 +50,12 @@ inline constexpr ValueShape kRolesByNodeShape{.kind = Kind::by_node, .element = 
 inline constexpr ValueShape kNumberByNodeShape{.kind = Kind::by_node, .element = &kNumberShape};
 inline constexpr ValueShape kGlobalOrPerNodeNumberShape{.kind = Kind::all_or_by_node,
                                                         .element = &kNumberShape};
-inline constexpr ValueShape kVoteByNodeShape{.kind = Kind::by_node, .element = &kVoterShape};
+inline constexpr ValueShape kVoteByNodeShape{.kind = Kind::by_node, .element = &kNodeOrNoneShape};
 inline constexpr ValueShape kTextByNodeShape{.kind = Kind::by_node, .element = &kTextShape};
 inline constexpr ValueShape kFlagByNodeShape{.kind = Kind::by_node, .element = &kBooleanShape};
 inline constexpr ValueShape kNodeListShape{.kind = Kind::list, .element = &kNodeShape};
 inline constexpr ValueShape kNodeListByNodeShape{.kind = Kind::by_node, .element = &kNodeListShape};
-inline constexpr ValueShape kLogByNodeShape{.kind = Kind::by_node, .element = &kTermsShape};
+inline constexpr ValueShape kLogByNodeShape{.kind = Kind::by_node, .element = &kTermListShape};
 inline constexpr ValueShape kValuesShape{.kind = Kind::by_name, .element = &kScalarShape};
 inline constexpr ValueShape kTextsByNameShape{.kind = Kind::by_name, .element = &kTextShape};
 inline constexpr ValueShape kValuesByNodeShape{.kind = Kind::by_node, .element = &kValuesShape};

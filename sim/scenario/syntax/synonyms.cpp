@@ -44,10 +44,10 @@ constexpr auto kKeySynonyms = std::to_array<KeySynonyms>({
 
 }  // namespace
 
-const Key* find_key_by_meaning(const ObjectSchema& form, std::string_view word) {
+const Key* find_key_by_synonym(const ObjectSchema& form, std::string_view word) {
   if (word.empty()) return nullptr;
-  for (const KeySynonyms& row : kKeySynonyms) {
-    if (std::ranges::count(row.words, word) != 0) return form.find(row.key);
+  for (const KeySynonyms& synonyms : kKeySynonyms) {
+    if (std::ranges::count(synonyms.words, word) != 0) return form.find(synonyms.key);
   }
   return nullptr;
 }

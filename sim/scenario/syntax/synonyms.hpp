@@ -6,6 +6,6 @@
 namespace snowflk::sim::scenario {
 
 /// Returns the key of `form` for which `word` is a synonym, or null.
-const Key* find_key_by_meaning(const ObjectSchema& form, std::string_view word);
+const Key* find_key_by_synonym(const ObjectSchema& form, std::string_view word);
 
 }  // namespace snowflk::sim::scenario

@@ -68,19 +68,22 @@ void set_manual_scheduling(RunState& run, const std::vector<std::string>& words)
 }
 
 void print_logs(RunState& run, std::span<const NodeId> nodes) {
-  std::vector<std::pair<std::string, std::string>> rows;  // a log, and the nodes that have it
+  std::vector<std::pair<std::string, std::string>>
+      nodes_by_log;  // a log, and the nodes that have it
   for (const NodeId node : nodes) {
     const auto raft = run.world.raft(node);
     if (!run.world.is_up(node) || !raft) continue;
-    const std::string row = story::log_line(*raft);
-    const auto found = std::ranges::find(rows, row, &decltype(rows)::value_type::first);
-    if (found == rows.end()) {
-      rows.emplace_back(row, fmt::format("n{}", node.value));
+    const std::string log_text = story::log_line(*raft);
+    const auto found =
+        std::ranges::find(nodes_by_log, log_text, &decltype(nodes_by_log)::value_type::first);
+    if (found == nodes_by_log.end()) {
+      nodes_by_log.emplace_back(log_text, fmt::format("n{}", node.value));
     } else {
       found->second += fmt::format(" n{}", node.value);
     }
   }
-  for (const auto& [row, names] : rows) run.narrate(fmt::format("{}: {}", names, row));
+  for (const auto& [log_text, names] : nodes_by_log)
+    run.narrate(fmt::format("{}: {}", names, log_text));
 }
 
 // Automatically scheduled events (reads, starts, connections, client messages) complete almost

@@ -30,10 +30,10 @@ constexpr std::array kArgumentKeys{
             "The node that gets the command; the leader by default"},
     StepKey{"ask", kNodeShape, field<&RequestArgs::transfer_via>,
             "The node that receives the leadership transfer request; the leader by default"},
-    StepKey{"client", kTermShape, field<&RequestArgs::client>,
+    StepKey{"client", kPositiveIntegerShape, field<&RequestArgs::client>,
             "A client number. Commands with the same number that go to the same node are pipelined "
             "on one connection while it stays open"},
-    StepKey{"up_to", kTermShape, field<&CompactArgs::up_to>,
+    StepKey{"up_to", kPositiveIntegerShape, field<&CompactArgs::up_to>,
             "The last entry to compact; the last applied one by default. This needs "
             "node.compacts_on_request"},
     StepKey{"link", kLinksShape, field<&Step::links>,
@@ -42,9 +42,9 @@ constexpr std::array kArgumentKeys{
             "Select the newest matching message, not the oldest"},
     StepKey{"all", kBooleanShape, field<&MessageArgs::all, &FinishDiskOpArgs::all>,
             "Select all held messages or disk operations, not only the oldest"},
-    StepKey{"number", kTermShape, field<&MessageArgs::number, &FinishReadArgs::number>,
+    StepKey{"number", kPositiveIntegerShape, field<&MessageArgs::number, &FinishReadArgs::number>,
             "Which message or read, counted from the oldest: 1 is the oldest, 2 the next"},
-    StepKey{"sent_in", kTermShape, field<&MessageArgs::sent_in_event>,
+    StepKey{"sent_in", kPositiveIntegerShape, field<&MessageArgs::sent_in_event>,
             "Select only messages sent during the event with this number"},
     StepKey{"term", kNumberShape, field<&MessageArgs::term>, "Only messages of this term"},
     StepKey{"last_entry", kNumberShape, field<&MessageArgs::last_entry>,
@@ -102,7 +102,7 @@ constexpr std::array kArgumentKeys{
     StepKey{"error", word_shape(kDiskErrorNames), field<&FinishDiskOpArgs::error>,
             "The operation fails with this error: no space, or an I/O error. Its data may still "
             "reach the disk"},
-    StepKey{"entry", kTermShape, field<&DamageArgs::entry>,
+    StepKey{"entry", kPositiveIntegerShape, field<&DamageArgs::entry>,
             "The index of an entry in the node's log"},
     StepKey{"file", kFileShape,
             field<&FinishReadArgs::file, &FailDiskOpArgs::file, &DamageArgs::file>,
@@ -114,7 +114,7 @@ constexpr std::array kArgumentKeys{
             field<&FailDiskOpArgs::length, &DamageArgs::length>,
             "The length of a damaged range, which otherwise extends to the end of the file. For a "
             "read: return only this many bytes (a short read) instead of failing"},
-    StepKey{"other", kTermShape, field<&DamageArgs::other_entry>,
+    StepKey{"other", kPositiveIntegerShape, field<&DamageArgs::other_entry>,
             "The entry whose disk page a misdirected read or write hits instead"},
     StepKey{"other_file", kFileShape, field<&DamageArgs::other_file>,
             "The file that a misdirected read or write hits instead"},

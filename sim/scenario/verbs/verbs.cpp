@@ -26,28 +26,28 @@ std::string format_step_target(const RunState& run, const Step& step) {
 
 }  // namespace
 
-const std::vector<VerbRow>& verb_rows() {
-  static const std::vector<VerbRow> kRows = [] {
-    const auto time_verbs = time_verb_rows();
-    std::vector<VerbRow> rows{time_verbs.begin(), time_verbs.end()};
+const std::vector<VerbSpec>& verb_specs() {
+  static const std::vector<VerbSpec> kSpecs = [] {
+    const auto time_verbs = time_verb_specs();
+    std::vector<VerbSpec> specs{time_verbs.begin(), time_verbs.end()};
     for (const auto topic :
-         {message_verb_rows(), link_verb_rows(), process_verb_rows(), directory_verb_rows(),
-          node_verb_rows(), membership_verb_rows(), disk_verb_rows(), disk_page_verb_rows()}) {
-      for (VerbRow row : topic) {
-        row.optional_keys.add("optional");
-        rows.push_back(row);
+         {message_verb_specs(), link_verb_specs(), process_verb_specs(), directory_verb_specs(),
+          node_verb_specs(), membership_verb_specs(), disk_verb_specs(), disk_page_verb_specs()}) {
+      for (VerbSpec spec : topic) {
+        spec.optional_keys.add("optional");
+        specs.push_back(spec);
       }
     }
-    return rows;
+    return specs;
   }();
-  return kRows;
+  return kSpecs;
 }
 
-const VerbRow& row_of(Verb verb) {
-  const auto& rows = verb_rows();
-  const auto row = std::ranges::find(rows, verb, &VerbRow::verb);
-  SNOWFLK_ASSERT(row != rows.end());
-  return *row;
+const VerbSpec& row_of(Verb verb) {
+  const auto& specs = verb_specs();
+  const auto spec = std::ranges::find(specs, verb, &VerbSpec::verb);
+  SNOWFLK_ASSERT(spec != specs.end());
+  return *spec;
 }
 
 std::string_view name_of(Verb verb) {
@@ -92,10 +92,10 @@ bool is_fault(const Step& step) {
 
 std::string step_story_line(const RunState& run, const Step& step) {
   if (step.verb == Verb::none) return {};
-  const VerbRow& row = row_of(step.verb);
-  if (row.describe_step != nullptr) return row.describe_step(run, step);
-  if (row.story.empty()) return {};
-  return fmt::format("{}: {}", row.story, format_step_target(run, step));
+  const VerbSpec& spec = row_of(step.verb);
+  if (spec.describe_step != nullptr) return spec.describe_step(run, step);
+  if (spec.story.empty()) return {};
+  return fmt::format("{}: {}", spec.story, format_step_target(run, step));
 }
 
 std::vector<NodeId> nodes_of(const RunState& run, const Step& step) {

@@ -67,7 +67,7 @@ struct VerbOptions {
   /// Where the value of the verb itself is stored.
   StepMember (*value)(Step& step) = field<&Step::nodes>;
   KeyNames needs = {};          // required arguments
-  KeyNames optional_keys = {};  // optional arguments; verb_rows() adds "optional"
+  KeyNames optional_keys = {};  // optional arguments; verb_specs() adds "optional"
   /// Validation beyond the schema; may be null.
   std::optional<ParseError> (*validate)(const StepParseContext& text) = nullptr;
   bool (*is_fault)(const Step& step) = never;
@@ -82,7 +82,7 @@ struct VerbOptions {
 /// Executes a step. On a violation or a script error, sets run.violation and returns false.
 using VerbHandler = bool (*)(RunState& run, const Step& step);
 
-struct VerbRow : VerbOptions {
+struct VerbSpec : VerbOptions {
   Verb verb = Verb::none;
   StepKey key;
   VerbHandler execute = nullptr;
@@ -91,18 +91,18 @@ struct VerbRow : VerbOptions {
 
 /// Declares a verb whose steps carry `Args`; by default they have only targets.
 template <class Args = std::monostate>
-constexpr VerbRow verb_row(Verb verb, std::string_view name, const ValueShape& shape,
-                           VerbHandler execute, std::string_view description,
-                           const VerbOptions& options = {}) {
+constexpr VerbSpec verb_spec(Verb verb, std::string_view name, const ValueShape& shape,
+                             VerbHandler execute, std::string_view description,
+                             const VerbOptions& options = {}) {
   return {options, verb, {name, shape, options.value, description}, execute, [] {
             return std::any{Args{}};
           }};
 }
 
 /// The definitions of all verbs except `none`, grouped by topic.
-const std::vector<VerbRow>& verb_rows();
+const std::vector<VerbSpec>& verb_specs();
 /// Returns the definition of `verb`. REQUIRES: verb is not none.
-const VerbRow& row_of(Verb verb);
+const VerbSpec& row_of(Verb verb);
 
 /// Returns the story line to print before `step`, or "" for none.
 std::string step_story_line(const RunState& run, const Step& step);
@@ -118,15 +118,15 @@ std::string format_step_nodes(const RunState& run, const Step& step);
 std::string format_step_links(const Step& step);
 
 // The verb tables, by topic.
-std::span<const VerbRow> time_verb_rows();
-std::span<const VerbRow> message_verb_rows();
-std::span<const VerbRow> link_verb_rows();
-std::span<const VerbRow> process_verb_rows();
-std::span<const VerbRow> node_verb_rows();
-std::span<const VerbRow> disk_verb_rows();
+std::span<const VerbSpec> time_verb_specs();
+std::span<const VerbSpec> message_verb_specs();
+std::span<const VerbSpec> link_verb_specs();
+std::span<const VerbSpec> process_verb_specs();
+std::span<const VerbSpec> node_verb_specs();
+std::span<const VerbSpec> disk_verb_specs();
 // Only full nodes execute these, so they are in sim/systems/full/verbs. The parser knows all verbs.
-std::span<const VerbRow> directory_verb_rows();
-std::span<const VerbRow> membership_verb_rows();
-std::span<const VerbRow> disk_page_verb_rows();
+std::span<const VerbSpec> directory_verb_specs();
+std::span<const VerbSpec> membership_verb_specs();
+std::span<const VerbSpec> disk_page_verb_specs();
 
 }  // namespace snowflk::sim::scenario

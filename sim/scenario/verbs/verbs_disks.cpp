@@ -40,7 +40,7 @@ bool complete_oldest_disk_op(RunState& run, const Step& step) {
   const auto& finish_args = step.args<FinishDiskOpArgs>();
   const NodeId node = node_of(run, step);
   for (const bitcask::Lane lane : kLanes) {
-    const DiskTask* task = run.world.host(node).disk.waiting(lane);
+    const DiskTask* task = run.world.host(node).disk.next_held_operation(lane);
     if (task == nullptr) continue;
     if (!finish_args.lane.empty() && finish_args.lane != name_of(lane)) continue;
     if (!finish_args.operation.empty() && finish_args.operation != name_of(task->action)) continue;
@@ -170,51 +170,51 @@ bool do_set_lying_sync(RunState& run, const Step& step) {
 }
 
 constexpr std::array kDiskVerbs{
-    verb_row(
+    verb_spec(
         Verb::hold_disk, "hold_disk", kNodesShape, do_hold_disk,
         "Suspends these nodes' disk operations until \"finish\" or \"release_disk\" completes them",
         {.story = "disk operations wait", .must_change_world = true}),
-    verb_row(Verb::release_disk, "release_disk", kNodesShape, do_hold_disk,
-             "Releases these nodes' held disk operations",
-             {.story = "disk operations resume", .must_change_world = true}),
-    verb_row<FinishDiskOpArgs>(
+    verb_spec(Verb::release_disk, "release_disk", kNodesShape, do_hold_disk,
+              "Releases these nodes' held disk operations",
+              {.story = "disk operations resume", .must_change_world = true}),
+    verb_spec<FinishDiskOpArgs>(
         Verb::finish, "finish", kNodeShape, do_finish_disk_op,
         "Completes this node's oldest held disk operation",
         {.optional_keys = {"operation", "lane", "all", "error"},
          .validate = validate_finish,
          .is_fault = [](const Step& step) { return !step.args<FinishDiskOpArgs>().error.empty(); },
          .describe_step = describe_finish_step}),
-    verb_row<FinishReadArgs>(Verb::finish_read, "finish_read", kNodeShape, do_finish_read,
-                             "Completes this node's oldest held read; with \"file\", the "
-                             "oldest one that starts at \"byte\"",
-                             {.optional_keys = {"file", "byte", "number"},
-                              .validate = validate_finish_read,
-                              .describe_step = describe_finish_read_step}),
-    verb_row<FailDiskOpArgs>(Verb::fail, "fail", kNodeShape, do_fail_disk_op,
-                             "Makes this node's next disk operation of the kind \"operation\" "
-                             "fail; with \"file\", the next read that starts at \"byte\"",
-                             {.needs = {"operation"},
-                              .optional_keys = {"file", "byte", "bytes"},
-                              .validate = validate_fail,
-                              .is_fault = always,
-                              .describe_step = describe_fail_step}),
-    verb_row(Verb::fill, "fill", kNodesShape, do_set_disk_full,
-             "The disks of these nodes are full from now on",
-             {.is_fault = always, .story = "disk full", .must_change_world = true}),
-    verb_row(Verb::free, "free", kNodesShape, do_set_disk_full,
-             "The disks of these nodes have space again",
-             {.story = "disk has space again", .must_change_world = true}),
-    verb_row(
+    verb_spec<FinishReadArgs>(Verb::finish_read, "finish_read", kNodeShape, do_finish_read,
+                              "Completes this node's oldest held read; with \"file\", the "
+                              "oldest one that starts at \"byte\"",
+                              {.optional_keys = {"file", "byte", "number"},
+                               .validate = validate_finish_read,
+                               .describe_step = describe_finish_read_step}),
+    verb_spec<FailDiskOpArgs>(Verb::fail, "fail", kNodeShape, do_fail_disk_op,
+                              "Makes this node's next disk operation of the kind \"operation\" "
+                              "fail; with \"file\", the next read that starts at \"byte\"",
+                              {.needs = {"operation"},
+                               .optional_keys = {"file", "byte", "bytes"},
+                               .validate = validate_fail,
+                               .is_fault = always,
+                               .describe_step = describe_fail_step}),
+    verb_spec(Verb::fill, "fill", kNodesShape, do_set_disk_full,
+              "The disks of these nodes are full from now on",
+              {.is_fault = always, .story = "disk full", .must_change_world = true}),
+    verb_spec(Verb::free, "free", kNodesShape, do_set_disk_full,
+              "The disks of these nodes have space again",
+              {.story = "disk has space again", .must_change_world = true}),
+    verb_spec(
         Verb::lie, "lie", kNodesShape, do_set_lying_sync,
         "From now on, fsync on these nodes reports success but makes nothing durable",
         {.is_fault = always, .story = "syncs do nothing from now on", .must_change_world = true}),
-    verb_row(Verb::honest, "honest", kNodesShape, do_set_lying_sync,
-             "Undoes \"lie\": fsync on these nodes makes data durable again",
-             {.story = "syncs work again", .must_change_world = true}),
+    verb_spec(Verb::honest, "honest", kNodesShape, do_set_lying_sync,
+              "Undoes \"lie\": fsync on these nodes makes data durable again",
+              {.story = "syncs work again", .must_change_world = true}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> disk_verb_rows() { return kDiskVerbs; }
+std::span<const VerbSpec> disk_verb_specs() { return kDiskVerbs; }
 
 }  // namespace snowflk::sim::scenario

@@ -64,12 +64,12 @@ bool do_bridge(RunState& run, const Step& step) {
 
 bool do_ring(RunState& run, const Step& step) {
   const std::vector<NodeId> nodes = nodes_of(run, step);
-  u32 seen = 0;
+  u32 seen_node_mask = 0;
   for (const NodeId node : nodes) {
-    if ((seen & node_mask_of(node)) != 0) {
+    if ((seen_node_mask & node_mask_of(node)) != 0) {
       return run.mistake(step, fmt::format("{} is in the ring twice", run.bindings.print(node)));
     }
-    seen |= node_mask_of(node);
+    seen_node_mask |= node_mask_of(node);
   }
   if (nodes.size() == run.world.size() &&
       run.controls().shape(NetworkShape::ring, to_node_order(nodes))) {
@@ -79,43 +79,45 @@ bool do_ring(RunState& run, const Step& step) {
 }
 
 constexpr std::array kLinkVerbs{
-    verb_row(Verb::isolate, "isolate", kNodesShape, do_isolate,
-             "Cuts each of these nodes off from all others and from clients",
-             {.is_fault = always,
-              .story = "isolated from peers and clients",
-              .must_change_world = true}),
-    verb_row(Verb::cut, "cut", kLinksShape, do_cut, "Drops all messages on these links from now on",
-             {.value = field<&Step::links>,
-              .is_fault = always,
-              .story = "cut",
-              .must_change_world = true}),
-    verb_row<HealArgs>(
+    verb_spec(Verb::isolate, "isolate", kNodesShape, do_isolate,
+              "Cuts each of these nodes off from all others and from clients",
+              {.is_fault = always,
+               .story = "isolated from peers and clients",
+               .must_change_world = true}),
+    verb_spec(Verb::cut, "cut", kLinksShape, do_cut,
+              "Drops all messages on these links from now on",
+              {.value = field<&Step::links>,
+               .is_fault = always,
+               .story = "cut",
+               .must_change_world = true}),
+    verb_spec<HealArgs>(
         Verb::heal, "heal", kNodesOrLinksShape, do_heal,
         "Restores the given links (\"1->2\"), all links of the given nodes, or the whole network "
         "(\"all\")",
         {.optional_keys = {"order"}, .story = "partition healed", .must_change_world = true}),
-    verb_row(Verb::split, "split", kNodesShape, do_split,
-             "Splits the network into two sides: these nodes, and all others",
-             {.is_fault = always, .story = "split off", .must_change_world = true}),
-    verb_row(Verb::bridge, "bridge", kNodeShape, do_bridge,
-             "Partitions the other nodes into two halves by id; only this node reaches both",
-             {.is_fault = always,
-              .story = "partitioned into two halves, bridged only by",
-              .must_change_world = true}),
-    verb_row(Verb::ring, "ring", kNodesShape, do_ring,
-             "Arranges these nodes in a ring, where each reaches only its two neighbours; \"all\": "
-             "in id order",
-             {.is_fault = always, .story = "partitioned into a ring", .must_change_world = true}),
-    verb_row(Verb::jam, "jam", kLinksShape, do_cut,
-             "Buffers messages on these links until the links are healed",
-             {.value = field<&Step::links>,
-              .is_fault = always,
-              .story = "jammed",
-              .must_change_world = true}),
+    verb_spec(Verb::split, "split", kNodesShape, do_split,
+              "Splits the network into two sides: these nodes, and all others",
+              {.is_fault = always, .story = "split off", .must_change_world = true}),
+    verb_spec(Verb::bridge, "bridge", kNodeShape, do_bridge,
+              "Partitions the other nodes into two halves by id; only this node reaches both",
+              {.is_fault = always,
+               .story = "partitioned into two halves, bridged only by",
+               .must_change_world = true}),
+    verb_spec(
+        Verb::ring, "ring", kNodesShape, do_ring,
+        "Arranges these nodes in a ring, where each reaches only its two neighbours; \"all\": "
+        "in id order",
+        {.is_fault = always, .story = "partitioned into a ring", .must_change_world = true}),
+    verb_spec(Verb::jam, "jam", kLinksShape, do_cut,
+              "Buffers messages on these links until the links are healed",
+              {.value = field<&Step::links>,
+               .is_fault = always,
+               .story = "jammed",
+               .must_change_world = true}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> link_verb_rows() { return kLinkVerbs; }
+std::span<const VerbSpec> link_verb_specs() { return kLinkVerbs; }
 
 }  // namespace snowflk::sim::scenario

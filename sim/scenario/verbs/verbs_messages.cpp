@@ -132,8 +132,8 @@ void record_selected_message(RunState& run, const Step& step, u64 number) {
   if (!run.scenario->recorded || step.args<MessageArgs>().all) return;
   const std::vector<u64> numbers = matching_messages(run, step);
   const auto place = std::ranges::find(numbers, number) - numbers.begin();
-  const auto held = run.world.links().holds().messages();
-  const auto picked_messages = std::ranges::find(held, number, &HeldMessage::number);
+  const auto held_messages = run.world.links().holds().messages();
+  const auto picked_messages = std::ranges::find(held_messages, number, &HeldMessage::number);
   run.picked_messages.push_back(PickedMessage{.step = run.steps_done - 1,
                                               .place = static_cast<u64>(place) + 1,
                                               .of = numbers.size(),
@@ -165,7 +165,7 @@ bool corrupts_message(const Step& step) {
 
 FrameCorruption corruption_of(const MessageArgs& selector) {
   return {
-      .flipped = selector.flipped_bit,
+      .bit_to_flip = selector.flipped_bit,
       .impossible = enum_named<ForgedMessage>(selector.impossible).value_or(ForgedMessage::none)};
 }
 
@@ -173,13 +173,13 @@ FrameCorruption corruption_of(const MessageArgs& selector) {
 /// forwarded requests or replies that this message would overtake.
 void drop_overtaken_messages(RunState& run, u64 number) {
   if (run.last_operation_by_client.upper_bound(0) == run.last_operation_by_client.end()) return;
-  const auto held = run.world.links().holds().messages();
-  const auto delivered = std::ranges::find(held, number, &HeldMessage::number);
+  const auto held_messages = run.world.links().holds().messages();
+  const auto delivered = std::ranges::find(held_messages, number, &HeldMessage::number);
   if (delivered->kind != wire::Forward::kName && delivered->kind != wire::ForwardReply::kName) {
     return;
   }
   std::vector<u64> lost;
-  for (const HeldMessage& older : std::span{held.begin(), delivered}) {
+  for (const HeldMessage& older : std::span{held_messages.begin(), delivered}) {
     if (older.from != delivered->from || older.to != delivered->to ||
         older.kind != delivered->kind) {
       continue;
@@ -192,8 +192,8 @@ void drop_overtaken_messages(RunState& run, u64 number) {
 /// Peer connections never duplicate messages, and a leader relies on that to execute a forwarded
 /// command only once.
 bool is_forwarded_command(const RunState& run, u64 number) {
-  const auto held = run.world.links().holds().messages();
-  const auto message = std::ranges::find(held, number, &HeldMessage::number);
+  const auto held_messages = run.world.links().holds().messages();
+  const auto message = std::ranges::find(held_messages, number, &HeldMessage::number);
   return message->channel != node::Channel::datagram && message->kind == wire::Forward::kName;
 }
 
@@ -227,11 +227,11 @@ bool do_exchange(RunState& run, const Step& step) {
     return std::ranges::find(nodes, node) != nodes.end();
   };
   for (int count = 0; count < kMessagesMax; ++count) {
-    const auto held = run.world.links().holds().messages();
-    const auto next = std::ranges::find_if(held, [&](const HeldMessage& message) {
+    const auto held_messages = run.world.links().holds().messages();
+    const auto next = std::ranges::find_if(held_messages, [&](const HeldMessage& message) {
       return participates(message.from) && participates(message.to);
     });
-    if (next == held.end()) {
+    if (next == held_messages.end()) {
       return count > 0 || run.mistake(step, "no message is held between these nodes");
     }
     run.controls().deliver(next->number);
@@ -300,21 +300,21 @@ bool do_notify_stream(RunState& run, const Step& step) {
 }
 
 constexpr std::array kMessageVerbs{
-    verb_row<RequestArgs>(Verb::propose, "propose", kScalarsShape, do_propose,
-                          "A client sends this command: [\"SET\", \"x\", 1]",
-                          {.value = field<&RequestArgs::command>,
-                           .optional_keys = {"to", "as", "client"},
-                           .validate = validate_proposal}),
-    verb_row<RequestArgs>(Verb::give_up, "give_up", kTextShape, do_give_up,
-                          "Disconnects the client that is waiting for this proposal",
-                          {.value = field<&RequestArgs::name>,
-                           .validate = validate_give_up,
-                           .describe_step =
-                               [](const RunState&, const Step& step) {
-                                 return fmt::format("the client of {} gives up",
-                                                    step.args<RequestArgs>().name);
-                               }}),
-    verb_row<MessageArgs>(
+    verb_spec<RequestArgs>(Verb::propose, "propose", kScalarsShape, do_propose,
+                           "A client sends this command: [\"SET\", \"x\", 1]",
+                           {.value = field<&RequestArgs::command>,
+                            .optional_keys = {"to", "as", "client"},
+                            .validate = validate_proposal}),
+    verb_spec<RequestArgs>(Verb::give_up, "give_up", kTextShape, do_give_up,
+                           "Disconnects the client that is waiting for this proposal",
+                           {.value = field<&RequestArgs::name>,
+                            .validate = validate_give_up,
+                            .describe_step =
+                                [](const RunState&, const Step& step) {
+                                  return fmt::format("the client of {} gives up",
+                                                     step.args<RequestArgs>().name);
+                                }}),
+    verb_spec<MessageArgs>(
         Verb::deliver, "deliver", kMessageShape, do_deliver_or_drop,
         "Delivers the oldest held message of this type",
         {.value = field<&MessageArgs::type>,
@@ -323,15 +323,15 @@ constexpr std::array kMessageVerbs{
          .validate = validate_message_selector,
          .is_fault = corrupts_message,
          .describe_step = describe_message_step}),
-    verb_row<MessageArgs>(Verb::drop, "drop", kMessageShape, do_deliver_or_drop,
-                          "Drops the oldest held message of this type",
-                          {.value = field<&MessageArgs::type>,
-                           .optional_keys = {"link", "newest", "all", "number", "term",
-                                             "last_entry", "entries", "granted", "sent_in"},
-                           .validate = validate_message_selector,
-                           .is_fault = always,
-                           .describe_step = describe_message_step}),
-    verb_row<MessageArgs>(
+    verb_spec<MessageArgs>(Verb::drop, "drop", kMessageShape, do_deliver_or_drop,
+                           "Drops the oldest held message of this type",
+                           {.value = field<&MessageArgs::type>,
+                            .optional_keys = {"link", "newest", "all", "number", "term",
+                                              "last_entry", "entries", "granted", "sent_in"},
+                            .validate = validate_message_selector,
+                            .is_fault = always,
+                            .describe_step = describe_message_step}),
+    verb_spec<MessageArgs>(
         Verb::duplicate, "duplicate", kMessageShape, do_deliver_or_drop,
         "Delivers the oldest held message of this type, and holds a duplicate",
         {.value = field<&MessageArgs::type>,
@@ -340,18 +340,18 @@ constexpr std::array kMessageVerbs{
          .validate = validate_message_selector,
          .is_fault = always,
          .describe_step = describe_message_step}),
-    verb_row(
+    verb_spec(
         Verb::exchange, "exchange", kNodesShape, do_exchange,
         "Delivers held messages between these nodes, including newly sent ones, until none is left",
         {.story = "exchange of messages"}),
-    verb_row<MessageArgs>(
+    verb_spec<MessageArgs>(
         Verb::hold, "hold", kMessageShape, do_hold,
         "Holds back messages of this type from now on, until a later step delivers or drops them",
         {.value = field<&MessageArgs::type>,
          .optional_keys = {"link"},
          .describe_step = describe_message_step,
          .must_change_world = true}),
-    verb_row<MessageArgs>(
+    verb_spec<MessageArgs>(
         Verb::intercept, "intercept", kMessageShape, do_intercept,
         "Holds the in-flight datagram of this type that would arrive next, or else one that waits "
         "at a paused node",
@@ -359,24 +359,25 @@ constexpr std::array kMessageVerbs{
          .optional_keys = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
          .validate = validate_message_selector,
          .describe_step = describe_message_step}),
-    verb_row<MessageArgs>(Verb::release, "release", kMessageShape, do_release,
-                          "Stops holding messages of this type, and delivers the held ones",
-                          {.value = field<&MessageArgs::type>,
-                           .optional_keys = {"link"},
-                           .describe_step = describe_message_step,
-                           .must_change_world = true}),
-    verb_row(Verb::stream_up, "stream_up", kLinksShape, do_notify_stream,
-             "Notifies the link's second node that its connection (stream) to the first is up, and "
-             "opens the connection if there is none",
-             {.value = field<&Step::links>, .story = "stream up"}),
-    verb_row(Verb::stream_down, "stream_down", kLinksShape, do_notify_stream,
-             "Notifies the link's second node that its connection (stream) to the first is down, "
-             "and breaks the connection if it is up",
-             {.value = field<&Step::links>, .story = "stream down"}),
+    verb_spec<MessageArgs>(Verb::release, "release", kMessageShape, do_release,
+                           "Stops holding messages of this type, and delivers the held ones",
+                           {.value = field<&MessageArgs::type>,
+                            .optional_keys = {"link"},
+                            .describe_step = describe_message_step,
+                            .must_change_world = true}),
+    verb_spec(
+        Verb::stream_up, "stream_up", kLinksShape, do_notify_stream,
+        "Notifies the link's second node that its connection (stream) to the first is up, and "
+        "opens the connection if there is none",
+        {.value = field<&Step::links>, .story = "stream up"}),
+    verb_spec(Verb::stream_down, "stream_down", kLinksShape, do_notify_stream,
+              "Notifies the link's second node that its connection (stream) to the first is down, "
+              "and breaks the connection if it is up",
+              {.value = field<&Step::links>, .story = "stream down"}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> message_verb_rows() { return kMessageVerbs; }
+std::span<const VerbSpec> message_verb_specs() { return kMessageVerbs; }
 
 }  // namespace snowflk::sim::scenario

@@ -79,9 +79,11 @@ std::string describe_crash_step(const RunState& run, const Step& step) {
 /// because the cluster may have activated the version.
 bool has_late_downgrade(const World& world) {
   const auto hosts = world.supervisor().hosts();
-  const i64 common = std::ranges::min_element(hosts, {}, &Host::newest_version)->newest_version;
-  return common > 0 &&
-         std::ranges::any_of(hosts, [&](const Host& host) { return host.next_version < common; });
+  const i64 version_run_by_all =
+      std::ranges::min_element(hosts, {}, &Host::newest_version)->newest_version;
+  return version_run_by_all > 0 && std::ranges::any_of(hosts, [&](const Host& host) {
+           return host.next_version < version_run_by_all;
+         });
 }
 
 bool do_upgrade(RunState& run, const Step& step) {
@@ -186,9 +188,9 @@ bool do_campaign(RunState& run, const Step& step) {
     return run.mistake(
         step, fmt::format("{} is {}: it has no election timeout", run.bindings.print(node), role));
   }
-  const u64 before = run.tally.elections_started(node);
+  const u64 before = run.event_counts.elections_started(node);
   const auto report_campaign_outcome = [&] {
-    if (run.tally.elections_started(node) == before &&
+    if (run.event_counts.elections_started(node) == before &&
         run.world.system().reports_election_timeouts()) {
       run.narrate(run.bindings.print(node) + " does not start an election");
     }
@@ -207,7 +209,8 @@ bool do_campaign(RunState& run, const Step& step) {
     return host.node->raft() != nullptr ? host.node->raft()->heartbeat_deadline() : host.deadline;
   };
   const Instant next = heartbeat();
-  for (int at = 0; at < kTimerWakeupsMax && run.tally.elections_started(node) == before; ++at) {
+  for (int at = 0; at < kTimerWakeupsMax && run.event_counts.elections_started(node) == before;
+       ++at) {
     run.controls().fire_next_timer(node);
     if (!run.run_scripted_events()) return false;
     if (was_leader != (role_of(run.world, node) == "leader")) return true;
@@ -277,81 +280,82 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
 }
 
 constexpr std::array kProcessVerbs{
-    verb_row<CrashArgs>(Verb::crash, "crash", kNodesShape, do_crash,
-                        "Kills these processes, as kill -9 does; data in the page cache survives",
-                        {.optional_keys = {"at", "under_way"},
-                         .is_fault = always,
-                         .describe_step = describe_crash_step,
-                         .must_change_world = true}),
-    verb_row<CrashArgs>(Verb::power_cut, "power_cut", kNodesShape, do_crash,
-                        "Cuts the power of these machines; unsynced data may be lost",
-                        {.optional_keys = {"at", "unsynced", "keep", "under_way"},
-                         .is_fault = always,
-                         .describe_step = describe_crash_step}),
-    verb_row(Verb::stop, "stop", kNodesShape, do_process_control,
-             "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
-             "a node exits once its clients are answered and its data is durable",
-             {.is_fault = always, .must_change_world = true}),
-    verb_row<RestartArgs>(Verb::restart, "restart", kNodesShape, do_process_control,
-                          "Starts these nodes again; \"all\": all that are down",
-                          {.optional_keys = {"bootstrap", "wrong_members"},
-                           .story = "restart",
-                           .must_change_world = true}),
-    verb_row(Verb::pause, "pause", kNodesShape, do_process_control,
-             "Pauses these processes, as SIGSTOP does",
-             {.is_fault = always, .story = "pause", .must_change_world = true}),
-    verb_row(Verb::resume, "resume", kNodesShape, do_process_control,
-             "Resumes these paused processes", {.story = "resume", .must_change_world = true}),
+    verb_spec<CrashArgs>(Verb::crash, "crash", kNodesShape, do_crash,
+                         "Kills these processes, as kill -9 does; data in the page cache survives",
+                         {.optional_keys = {"at", "under_way"},
+                          .is_fault = always,
+                          .describe_step = describe_crash_step,
+                          .must_change_world = true}),
+    verb_spec<CrashArgs>(Verb::power_cut, "power_cut", kNodesShape, do_crash,
+                         "Cuts the power of these machines; unsynced data may be lost",
+                         {.optional_keys = {"at", "unsynced", "keep", "under_way"},
+                          .is_fault = always,
+                          .describe_step = describe_crash_step}),
+    verb_spec(
+        Verb::stop, "stop", kNodesShape, do_process_control,
+        "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
+        "a node exits once its clients are answered and its data is durable",
+        {.is_fault = always, .must_change_world = true}),
+    verb_spec<RestartArgs>(Verb::restart, "restart", kNodesShape, do_process_control,
+                           "Starts these nodes again; \"all\": all that are down",
+                           {.optional_keys = {"bootstrap", "wrong_members"},
+                            .story = "restart",
+                            .must_change_world = true}),
+    verb_spec(Verb::pause, "pause", kNodesShape, do_process_control,
+              "Pauses these processes, as SIGSTOP does",
+              {.is_fault = always, .story = "pause", .must_change_world = true}),
+    verb_spec(Verb::resume, "resume", kNodesShape, do_process_control,
+              "Resumes these paused processes", {.story = "resume", .must_change_world = true}),
 };
 
 constexpr std::array kNodeVerbs{
-    verb_row<PermanentFaultArgs>(
+    verb_spec<PermanentFaultArgs>(
         Verb::fail_permanently, "leave_out", kNodesShape, do_permanent_fault,
         "These nodes get a permanent fault: it is never healed, and "
         "the others must converge without them",
         {.needs = {"how"}, .is_fault = always, .describe_step = describe_permanent_fault}),
-    verb_row<CrashArgs>(
+    verb_spec<CrashArgs>(
         Verb::upgrade, "upgrade", kNodesShape, do_upgrade,
         "Kills these processes and restarts them in another version (an upgrade or downgrade)",
         {.needs = {"version"}, .optional_keys = {"under_way"}, .is_fault = always}),
-    verb_row<CampaignArgs>(
+    verb_spec<CampaignArgs>(
         Verb::campaign, "campaign", kNodeShape, do_campaign,
         "Fires this node's election timer, so that it starts an election. A leader sends "
         "heartbeats instead",
         {.optional_keys = {"pre_vote"}, .describe_step = describe_campaign_step}),
-    verb_row<CompactArgs>(Verb::compact, "compact", kNodesShape, do_compact,
-                          "These nodes take a snapshot now, and merge every file with dead "
-                          "records, as snowflk merge does",
-                          {.optional_keys = {"up_to"},
-                           .story = "snapshot and merge requested",
-                           .must_change_world = true}),
-    verb_row<WakeArgs>(Verb::wake, "wake", kNodeShape, do_wake,
-                       "Fires this node's next timer, of whatever kind",
-                       {.story = "next timer fires", .must_change_world = true}),
-    verb_row<ClockArgs>(Verb::drift, "drift", kNodeShape, do_change_clock,
-                        "Sets this node's clock drift",
-                        {.needs = {"ppm"},
-                         .is_fault = always,
-                         .describe_step = describe_clock_step,
-                         .must_change_world = true}),
-    verb_row<ClockArgs>(Verb::jump, "jump", kNodeShape, do_change_clock,
-                        "Makes this node's wall clock jump forward or back",
-                        {.needs = {"ms"},
-                         .optional_keys = {"ns"},
-                         .is_fault = always,
-                         .describe_step = describe_clock_step,
-                         .must_change_world = true}),
-    verb_row<ClockArgs>(Verb::advance, "advance", kNodeShape, do_change_clock,
-                        "Advances the monotonic and wall clocks of this node only",
-                        {.needs = {"by"},
-                         .is_fault = always,
-                         .describe_step = describe_clock_step,
-                         .must_change_world = true}),
+    verb_spec<CompactArgs>(Verb::compact, "compact", kNodesShape, do_compact,
+                           "These nodes take a snapshot now, and merge every file with dead "
+                           "records, as snowflk merge does",
+                           {.optional_keys = {"up_to"},
+                            .story = "snapshot and merge requested",
+                            .must_change_world = true}),
+    verb_spec<WakeArgs>(Verb::wake, "wake", kNodeShape, do_wake,
+                        "Fires this node's next timer, of whatever kind",
+                        {.story = "next timer fires", .must_change_world = true}),
+    verb_spec<ClockArgs>(Verb::drift, "drift", kNodeShape, do_change_clock,
+                         "Sets this node's clock drift",
+                         {.needs = {"ppm"},
+                          .is_fault = always,
+                          .describe_step = describe_clock_step,
+                          .must_change_world = true}),
+    verb_spec<ClockArgs>(Verb::jump, "jump", kNodeShape, do_change_clock,
+                         "Makes this node's wall clock jump forward or back",
+                         {.needs = {"ms"},
+                          .optional_keys = {"ns"},
+                          .is_fault = always,
+                          .describe_step = describe_clock_step,
+                          .must_change_world = true}),
+    verb_spec<ClockArgs>(Verb::advance, "advance", kNodeShape, do_change_clock,
+                         "Advances the monotonic and wall clocks of this node only",
+                         {.needs = {"by"},
+                          .is_fault = always,
+                          .describe_step = describe_clock_step,
+                          .must_change_world = true}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> process_verb_rows() { return kProcessVerbs; }
-std::span<const VerbRow> node_verb_rows() { return kNodeVerbs; }
+std::span<const VerbSpec> process_verb_specs() { return kProcessVerbs; }
+std::span<const VerbSpec> node_verb_specs() { return kNodeVerbs; }
 
 }  // namespace snowflk::sim::scenario

@@ -14,7 +14,8 @@ namespace {
 std::optional<std::string> first_failed_expectation(
     const RunState& run, const std::vector<ScenarioExpectation>& expectations) {
   for (const ScenarioExpectation& expectation : expectations) {
-    if (auto reason_text = expectation_failure(expectation, run.world, run.tally, run.bindings)) {
+    if (auto reason_text =
+            expectation_failure(expectation, run.world, run.event_counts, run.bindings)) {
       return reason_text;
     }
   }
@@ -30,7 +31,8 @@ bool has_new_leader(const RunState& run) {
 // A disk operation that the script holds does not count as in flight.
 bool is_busy(const Host& host) {
   for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-    if (!host.disk.tasks(lane).empty() && host.disk.waiting(lane) == nullptr) return true;
+    if (!host.disk.tasks(lane).empty() && host.disk.next_held_operation(lane) == nullptr)
+      return true;
   }
   return host.running && !host.paused && host.deadline == Instant{0} && !host.is_deadline_held();
 }
@@ -146,31 +148,31 @@ bool do_chaos(RunState& run, const Step& step) {
 
 }  // namespace
 
-std::span<const VerbRow> time_verb_rows() {
+std::span<const VerbSpec> time_verb_specs() {
   static const ValueShape kConditionShape{
       .kind = Kind::condition, .words = kConditionWords, .form = &expect_schema()};
-  static const std::array kRows{
-      verb_row<IntervalArgs>(Verb::run, "run", kDurationShape, do_run,
-                             "Runs the simulation for this long",
-                             {.value = field<&IntervalArgs::interval>}),
-      verb_row<ConditionArgs>(Verb::until, "until", kConditionShape, do_until,
-                              "Runs until there is a leader with a higher term than any named by "
-                              "\"as\" (leader), all proposals are answered (answered), no message "
-                              "and no disk operation is in flight (idle), or an expectation holds",
-                              {.value = field<&ConditionArgs::expectations>,
-                               .optional_keys = {"as", "within"},
-                               .validate = validate_until}),
-      verb_row<ConditionArgs>(Verb::expect, "expect", object_shape(expect_schema()), do_expect,
-                              "Checks these expectations now",
-                              {.value = field<&ConditionArgs::expectations>}),
-      verb_row<ManualSchedulingArgs>(
+  static const std::array kSpecs{
+      verb_spec<IntervalArgs>(Verb::run, "run", kDurationShape, do_run,
+                              "Runs the simulation for this long",
+                              {.value = field<&IntervalArgs::interval>}),
+      verb_spec<ConditionArgs>(Verb::until, "until", kConditionShape, do_until,
+                               "Runs until there is a leader with a higher term than any named by "
+                               "\"as\" (leader), all proposals are answered (answered), no message "
+                               "and no disk operation is in flight (idle), or an expectation holds",
+                               {.value = field<&ConditionArgs::expectations>,
+                                .optional_keys = {"as", "within"},
+                                .validate = validate_until}),
+      verb_spec<ConditionArgs>(Verb::expect, "expect", object_shape(expect_schema()), do_expect,
+                               "Checks these expectations now",
+                               {.value = field<&ConditionArgs::expectations>}),
+      verb_spec<ManualSchedulingArgs>(
           Verb::manual_scheduling, "by_hand", kManualKindsShape, do_manual_scheduling,
           "From now on these event kinds are scheduled manually, and all others automatically",
           {.value = field<&ManualSchedulingArgs::kinds>}),
-      verb_row<ReseedArgs>(Verb::redraw, "redraw", kTermShape, do_reseed,
-                           "Reseeds the run's random number generators with this number",
-                           {.value = field<&ReseedArgs::seed>, .describe_step = describe_reseed}),
-      verb_row<IntervalArgs>(
+      verb_spec<ReseedArgs>(Verb::redraw, "redraw", kPositiveIntegerShape, do_reseed,
+                            "Reseeds the run's random number generators with this number",
+                            {.value = field<&ReseedArgs::seed>, .describe_step = describe_reseed}),
+      verb_spec<IntervalArgs>(
           Verb::chaos, "chaos", kDurationShape, do_chaos,
           "From now on, random crashes, power cuts, pauses and partitions occur at this mean "
           "interval, and no other random faults do. 0s disables them",
@@ -179,7 +181,7 @@ std::span<const VerbRow> time_verb_rows() {
            .is_fault = is_chaos_on,
            .describe_step = describe_chaos}),
   };
-  return kRows;
+  return kSpecs;
 }
 
 }  // namespace snowflk::sim::scenario

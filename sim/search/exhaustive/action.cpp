@@ -26,9 +26,9 @@ void add_election_actions(const ModelNode& node, u8 at, const ModelConfiguration
     if (!is_leader(node)) add(node, {.kind = ActionKind::campaign, .node = at}, out);
     return;
   }
-  const u32 others = members.voting() & ~self;
-  for (u32 asked = 1; asked <= others; ++asked) {
-    bool is_redundant = (asked & ~others) != 0;
+  const u32 other_voters = members.voting() & ~self;
+  for (u32 asked = 1; asked <= other_voters; ++asked) {
+    bool is_redundant = (asked & ~other_voters) != 0;
     for (u32 voter_bit = 1; voter_bit <= asked && !is_redundant; voter_bit <<= 1U) {
       is_redundant = (asked & voter_bit) != 0 && members.is_majority((asked ^ voter_bit) | self);
     }
@@ -47,13 +47,14 @@ void changes(const ModelState& model_state, u8 nodes, u8 at, std::vector<Action>
   const ModelNode& node = model_state.nodes[at];
   const ModelConfiguration now = configuration_of(model_state, nodes, at);
   if (now.outgoing != 0) return;
-  u32 removed = 0;
+  u32 removed_node_mask = 0;
   for (u8 index = 0; index < node.now.log.size; ++index) {
-    removed |=
+    removed_node_mask |=
         configuration_at(model_state, nodes, node.now.log, index).members & ~u32{now.members};
   }
   for (u8 changed_nodes = 1; changed_nodes < 1U << nodes; ++changed_nodes) {
-    if ((changed_nodes & removed) != 0 || advance_membership(now, changed_nodes).voters == 0) {
+    if ((changed_nodes & removed_node_mask) != 0 ||
+        advance_membership(now, changed_nodes).voters == 0) {
       continue;
     }
     add(node, {.kind = ActionKind::change, .node = at, .asked = changed_nodes}, out);

@@ -186,10 +186,10 @@ bool store_in_model(const raft::State& state, u8 nodes, u8 id, ModelState& model
                                    .vote = to_model(state.hard_state.voted_for),
                                    .commit = to_model(state.commit_index),
                                    .log = to_model_log(state.log, model_state)};
-  const bool differs = persistent.term != node.now.term || persistent.vote != node.now.vote ||
-                       persistent.log.size != node.now.log.size ||
-                       persistent.log.at != node.now.log.at;
-  if (differs) node.now = persistent;
+  const bool persistent_state_changed =
+      persistent.term != node.now.term || persistent.vote != node.now.vote ||
+      persistent.log.size != node.now.log.size || persistent.log.at != node.now.log.at;
+  if (persistent_state_changed) node.now = persistent;
   node.commit = to_model(state.commit_index);
   node.role = static_cast<u8>(state.role);
   node.leader = to_model(state.leader);
@@ -208,7 +208,7 @@ bool store_in_model(const raft::State& state, u8 nodes, u8 id, ModelState& model
     if (is_leader(node)) node.peers[i] = peer_progress_of(state.progress[position]);
     position += 1;
   }
-  return differs;
+  return persistent_state_changed;
 }
 
 }  // namespace snowflk::sim::exhaustive

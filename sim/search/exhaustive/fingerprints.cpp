@@ -31,9 +31,9 @@ bool Fingerprints::Shard::insert(const Fingerprint& fingerprint) {
 }
 
 void Fingerprints::Shard::grow() {
-  std::vector<Fingerprint> before(slots_.empty() ? 64 : slots_.size() * 2);
-  before.swap(slots_);
-  for (const Fingerprint& fingerprint : before) {
+  std::vector<Fingerprint> old_slots(slots_.empty() ? 64 : slots_.size() * 2);
+  old_slots.swap(slots_);
+  for (const Fingerprint& fingerprint : old_slots) {
     if (fingerprint.low != 0) slots_[slot_of(fingerprint)] = fingerprint;
   }
 }

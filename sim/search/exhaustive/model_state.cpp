@@ -28,10 +28,11 @@ void distribute_crashes(ModelState model_state, u8 nodes, u32 node, u32 per_node
     // One option is to give all remaining crashes to the joining nodes.
     distribute_crashes(model_state, nodes, initial_members, remaining, remaining, out);
   }
-  for (u32 share = std::min(per_node_max, remaining); share > 0; --share) {
-    model_state.nodes[node].crashes = static_cast<u8>(share);
+  for (u32 node_crashes = std::min(per_node_max, remaining); node_crashes > 0; --node_crashes) {
+    model_state.nodes[node].crashes = static_cast<u8>(node_crashes);
     distribute_crashes(model_state, nodes, node + 1,
-                       node + 1 == initial_members ? remaining : share, remaining - share, out);
+                       node + 1 == initial_members ? remaining : node_crashes,
+                       remaining - node_crashes, out);
   }
 }
 
@@ -48,8 +49,8 @@ ModelConfiguration configuration_at(const ModelState& model_state, u8 nodes, con
 }
 
 ModelConfiguration advance_membership(const ModelConfiguration& from, u8 changed_nodes) {
-  const u32 removed = u32{changed_nodes} & from.voters;
-  return {.members = static_cast<u8>((u32{from.members} | changed_nodes) & ~removed),
+  const u32 removed_node_mask = u32{changed_nodes} & from.voters;
+  return {.members = static_cast<u8>((u32{from.members} | changed_nodes) & ~removed_node_mask),
           .voters = static_cast<u8>(from.voters ^ (u32{changed_nodes} & from.members))};
 }
 

@@ -12,16 +12,16 @@ namespace {
 
 /// Maps the nodes of an action from canonical positions in `order` to fixed node ids.
 Action with_original_node_ids(const Action& action, const NodePermutation& order, u8 nodes) {
-  Action mapped = action;
-  mapped.node = order[action.node];
-  mapped.other = order[action.other];
-  mapped.asked = 0;
+  Action mapped_action = action;
+  mapped_action.node = order[action.node];
+  mapped_action.other = order[action.other];
+  mapped_action.asked = 0;
   for (u32 at = 0; at < nodes; ++at) {
     if ((action.asked >> at & 1U) != 0) {
-      mapped.asked = static_cast<u8>(mapped.asked | 1U << order[at]);
+      mapped_action.asked = static_cast<u8>(mapped_action.asked | 1U << order[at]);
     }
   }
-  return mapped;
+  return mapped_action;
 }
 
 std::string node_names(u32 nodes) {

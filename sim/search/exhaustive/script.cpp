@@ -34,7 +34,7 @@ constexpr u32 kScriptElectionTimeoutMaxMs = 300;
 constexpr u32 kStickinessWaitMs = kScriptElectionTimeoutMinMs + 50;
 constexpr u32 kQuorumLossWaitMs = kScriptElectionTimeoutMaxMs + 100;
 // A node whose disk has stalled for this long neither starts an election nor remains leader.
-constexpr u32 kDiskTimeout = kScriptElectionTimeoutMaxMs * 2;
+constexpr u32 kDiskTimeoutMs = kScriptElectionTimeoutMaxMs * 2;
 
 /// Returns true if a non-leader receives a RequestVote with a higher term. It would ignore the
 /// request if it had recently heard from a leader.
@@ -69,7 +69,8 @@ class ScriptBuilder {
     ModelMessage message;
   };
   struct LinkQueue {
-    std::vector<InFlightMessage> simulated;     // messages on the simulated link, oldest first
+    std::vector<InFlightMessage>
+        simulated_messages;                     // messages on the simulated link, oldest first
     std::vector<u32> unpruned_message_numbers;  // those that are also on the model's link
   };
 
@@ -97,7 +98,7 @@ class ScriptBuilder {
   // Per node: messages that wait for a sync which does not complete before the crash.
   std::array<std::vector<SentMessage>, kNodesMax> awaiting_sync_;
   // Per node: an upper bound on how long its disk has been held, in milliseconds.
-  std::array<u32, kNodesMax> disk_held_ms_{};
+  std::array<u32, kNodesMax> disk_stalled_ms_{};
   std::string note_;
   std::string error_;
 };
@@ -116,13 +117,13 @@ void ScriptBuilder::wait_until_idle() {
 
 void ScriptBuilder::advance_time(u32 milliseconds) {
   emit({{"run", fmt::format("{}ms", milliseconds)}});
-  for (u32& held_ms : disk_held_ms_) held_ms += milliseconds;
+  for (u32& stalled_ms : disk_stalled_ms_) stalled_ms += milliseconds;
 }
 
 /// Moves the clock of `node` to its next deadline.
 void ScriptBuilder::fire_timer(u32 node) {
   emit({{"campaign", node + 1}});
-  disk_held_ms_[node] += kScriptElectionTimeoutMaxMs;
+  disk_stalled_ms_[node] += kScriptElectionTimeoutMaxMs;
 }
 
 void ScriptBuilder::begin() {
@@ -150,7 +151,7 @@ void ScriptBuilder::emit_action(const ReplayStep& step) {
   restart_if_down(step.before, node);
   if (action.stays_unsynced) {
     emit({{"hold_disk", node + 1}});
-    disk_held_ms_[node] = 0;
+    disk_stalled_ms_[node] = 0;
   }
   switch (action.kind) {
     case ActionKind::campaign: campaign(step); break;
@@ -179,7 +180,7 @@ void ScriptBuilder::check_disk_timeout(const ReplayStep& step) {
   const ModelNode& before = step.before.nodes[node];
   const bool is_campaign = step.action.kind == ActionKind::campaign;
   if (before.down != 0 || before.has_unsynced == 0 || (!is_campaign && !is_leader(before))) return;
-  if (disk_held_ms_[node] < kDiskTimeout) return;
+  if (disk_stalled_ms_[node] < kDiskTimeoutMs) return;
   error_ = fmt::format(
       "n{} {} although its disk has been stalled for two election timeouts, which a full node "
       "never does",
@@ -255,7 +256,7 @@ void ScriptBuilder::emit_message_step(const ReplayStep& step) {
   const Action& action = step.action;
   LinkQueue& queue = link_queues_[action.other][action.node];
   const u32 number = queue.unpruned_message_numbers[action.position];
-  const auto at = std::ranges::find(queue.simulated, number, &InFlightMessage::number);
+  const auto at = std::ranges::find(queue.simulated_messages, number, &InFlightMessage::number);
   const InFlightMessage target = *at;
   const auto same_kind = [&](const InFlightMessage& other) {
     return other.message.kind == target.message.kind;
@@ -264,16 +265,16 @@ void ScriptBuilder::emit_message_step(const ReplayStep& step) {
   const bool lost = action.kind == ActionKind::lose_at_down_node || action.kind == ActionKind::drop;
   const Json link_json{{"link", format_link_name(action.other, action.node)}};
   const char* message_type = message_kind_name(target.message.kind);
-  const bool newest = std::none_of(at + 1, queue.simulated.end(), same_kind);
+  const bool newest = std::none_of(at + 1, queue.simulated_messages.end(), same_kind);
   if (is_duplicate || !newest) drop_older_messages(queue, target, link_json);
   Json json_step{{lost ? "drop" : is_duplicate ? "duplicate" : "deliver", message_type}};
   json_step.update(link_json);
   if (newest && !is_duplicate) json_step["newest"] = true;
   emit(json_step);
-  std::erase_if(queue.simulated,
+  std::erase_if(queue.simulated_messages,
                 [&](const InFlightMessage& other) { return other.number == number; });
   if (is_duplicate) {
-    queue.simulated.push_back(target);
+    queue.simulated_messages.push_back(target);
   } else {
     queue.unpruned_message_numbers.erase(queue.unpruned_message_numbers.begin() + action.position);
   }
@@ -282,8 +283,8 @@ void ScriptBuilder::emit_message_step(const ReplayStep& step) {
 /// Drops the older messages of the same type. Fails unless the model has pruned all of them.
 void ScriptBuilder::drop_older_messages(LinkQueue& queue, const InFlightMessage& target,
                                         const Json& link_json) {
-  for (std::size_t at = 0; queue.simulated[at].number != target.number;) {
-    const InFlightMessage& older = queue.simulated[at];
+  for (std::size_t at = 0; queue.simulated_messages[at].number != target.number;) {
+    const InFlightMessage& older = queue.simulated_messages[at];
     if (older.message.kind != target.message.kind) {
       at += 1;
       continue;
@@ -298,7 +299,8 @@ void ScriptBuilder::drop_older_messages(LinkQueue& queue, const InFlightMessage&
     Json json_step{{"drop", message_kind_name(target.message.kind)}};
     json_step.update(link_json);
     emit(json_step);
-    queue.simulated.erase(queue.simulated.begin() + static_cast<std::ptrdiff_t>(at));
+    queue.simulated_messages.erase(queue.simulated_messages.begin() +
+                                   static_cast<std::ptrdiff_t>(at));
   }
 }
 
@@ -311,7 +313,7 @@ void ScriptBuilder::track_messages(const ReplayStep& step) {
     }
     LinkQueue& queue = link_queues_[sent.from][sent.to];
     last_message_number_ += 1;
-    queue.simulated.push_back({.number = last_message_number_, .message = sent.message});
+    queue.simulated_messages.push_back({.number = last_message_number_, .message = sent.message});
     queue.unpruned_message_numbers.push_back(last_message_number_);
   }
   for (u32 from = 0; from < nodes_; ++from) {
@@ -322,11 +324,11 @@ void ScriptBuilder::track_messages(const ReplayStep& step) {
 }
 
 void ScriptBuilder::remove_pruned(LinkQueue& queue, const ModelState::Link& link) {
-  u8 matched = 0;
+  u8 matched_count = 0;
   std::erase_if(queue.unpruned_message_numbers, [&](u32 number) {
-    const auto at = std::ranges::find(queue.simulated, number, &InFlightMessage::number);
-    if (matched == link.size || link.at[matched] != at->message) return true;
-    matched = static_cast<u8>(matched + 1);
+    const auto at = std::ranges::find(queue.simulated_messages, number, &InFlightMessage::number);
+    if (matched_count == link.size || link.at[matched_count] != at->message) return true;
+    matched_count = static_cast<u8>(matched_count + 1);
     return false;
   });
 }

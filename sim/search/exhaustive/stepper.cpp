@@ -193,7 +193,7 @@ void Stepper::load(const ModelState& model_state, u8 id) {
   rafts_[id].resume(state_, kNow);
   output_.clear();
   events_.clear();
-  gate_.clear();
+  durability_gate_.clear();
   ticket_ = model_state.nodes[id].has_unsynced;
   durable_ticket_ = 0;
 }
@@ -224,7 +224,7 @@ void Stepper::process_output(ModelState& model_state, u8 id) {
     // TimeoutNow only triggers an election, which the model allows at any time anyway.
     if (std::holds_alternative<raft::TimeoutNow>(message.message)) continue;
     if (message.gate == raft::Gate::durable) {
-      gate_.hold(ticket_, message);
+      durability_gate_.hold(ticket_, message);
     } else {
       send(model_state, id, message);
     }
@@ -234,8 +234,8 @@ void Stepper::process_output(ModelState& model_state, u8 id) {
 
 /// Releases held messages as core/node does. What is still held at the end is never sent.
 void Stepper::release_durable_messages(ModelState& model_state, u8 id) {
-  while (gate_.open(durable_ticket_)) {
-    const raft::Outgoing message = gate_.release();
+  while (durability_gate_.open(durable_ticket_)) {
+    const raft::Outgoing message = durability_gate_.release();
     if (to_model(message.to) != id) {
       send(model_state, id, message);
       continue;
@@ -243,8 +243,8 @@ void Stepper::release_durable_messages(ModelState& model_state, u8 id) {
     rafts_[id].on(kNow, message.to, message.message, {}, output_);
     process_output(model_state, id);
   }
-  while (sends_ != nullptr && !gate_.empty()) {
-    const raft::Outgoing message = gate_.release();
+  while (sends_ != nullptr && !durability_gate_.empty()) {
+    const raft::Outgoing message = durability_gate_.release();
     if (to_model(message.to) == id) continue;
     sends_->push_back({.from = id,
                        .to = to_model(message.to),

@@ -71,7 +71,7 @@ class Stepper {
   std::vector<raft::EntryInfo> entries_;
   std::vector<raft::Configuration> configurations_;  // the configurations in `entries_`
   std::vector<raft::Event> events_;
-  node::DurabilityGate gate_;
+  node::DurabilityGate durability_gate_;
   u64 ticket_ = 0;
   u64 durable_ticket_ = 0;
   bool stays_unsynced_ = false;

@@ -8,27 +8,28 @@
 namespace snowflk::sim {
 namespace {
 
-/// Generates options from a `Choose` callback. Each sampler shrinks towards its first argument.
+/// Generates options from a `ChoiceSource` callback. Each sampler shrinks towards its first
+/// argument.
 class ShrinkableWorldGenerator {
  public:
-  explicit ShrinkableWorldGenerator(const Choose& choose) : choose_(&choose) {}
+  explicit ShrinkableWorldGenerator(const ChoiceSource& choose) : choose_(&choose) {}
   WorldOptions draw_world(u64 seed);
 
  private:
-  u64 between(u64 low, u64 high) { return (*choose_)(low, high); }
-  u32 number(u32 low, u32 high) { return static_cast<u32>(between(low, high)); }
-  bool flip_coin() { return between(0, 1) == 1; }
+  u64 random_u64(u64 low, u64 high) { return (*choose_)(low, high); }
+  u32 random_u32(u32 low, u32 high) { return static_cast<u32>(random_u64(low, high)); }
+  bool flip_coin() { return random_u64(0, 1) == 1; }
 
   template <class T>
   T one_of(const std::vector<T>& values) {
-    return values[between(0, values.size() - 1)];
+    return values[random_u64(0, values.size() - 1)];
   }
 
   /// `first`, doubled or halved a chosen number of times, but not past `last`.
   u64 log_uniform(u64 first, u64 last) {
     u64 steps = 0;
     while (std::max(first, last) >> steps > std::min(first, last)) steps += 1;
-    const u64 step = between(0, steps);
+    const u64 step = random_u64(0, steps);
     return first < last ? std::min(last, first << step) : std::max(last, first >> step);
   }
   Duration log_uniform(Duration first, Duration last) {
@@ -51,7 +52,7 @@ class ShrinkableWorldGenerator {
   NodeSettings draw_node(const WorkloadOptions& workload);
   void draw_raft_extensions(WorldOptions& options);
 
-  const Choose* choose_;
+  const ChoiceSource* choose_;
 };
 
 NetworkOptions ShrinkableWorldGenerator::draw_network() {
@@ -108,9 +109,9 @@ FaultOptions ShrinkableWorldGenerator::draw_faults(u32 nodes) {
 
 WorkloadOptions ShrinkableWorldGenerator::draw_workload() {
   WorkloadOptions workload;
-  workload.clients = number(1, 6);
-  workload.operations = number(1, 200);
-  workload.keys = number(1, 8);
+  workload.clients = random_u32(1, 6);
+  workload.operations = random_u32(1, 200);
+  workload.keys = random_u32(1, 8);
   workload.value_bytes = static_cast<u32>(log_uniform(4, 4'096));
   workload.think_mean = log_uniform(milliseconds(2), milliseconds(100));
   workload.timeout = log_uniform(seconds(4), milliseconds(500));
@@ -119,14 +120,14 @@ WorkloadOptions ShrinkableWorldGenerator::draw_workload() {
 
 NodeSettings ShrinkableWorldGenerator::draw_node(const WorkloadOptions& workload) {
   NodeSettings node;
-  const i64 timeout_factor = static_cast<i64>(between(1, 3));
+  const i64 timeout_factor = static_cast<i64>(random_u64(1, 3));
   node.election_timeout_min = milliseconds(150) * timeout_factor;
   node.election_timeout_max = milliseconds(300) * timeout_factor;
   node.heartbeat_interval = milliseconds(50) * timeout_factor;
   node.park_timeout = log_uniform(milliseconds(800), milliseconds(100));
   node.request_timeout = log_uniform(seconds(4), milliseconds(500));
   node.entries_per_message_max = log_uniform(1024, 1);
-  node.segment_bytes = 64ULL << (10 + between(0, 3));
+  node.segment_bytes = 64ULL << (10 + random_u64(0, 3));
   // APPEND makes values grow, and a value must fit in one batch.
   const u64 appended_bytes = u64{workload.value_bytes} * workload.operations / 4;
   while (node.segment_bytes < 2 * appended_bytes) node.segment_bytes *= 2;
@@ -141,7 +142,7 @@ void ShrinkableWorldGenerator::draw_raft_extensions(WorldOptions& options) {
   options.faults.membership_change_every = random_interval_or_zero(seconds(4), milliseconds(100));
   if (options.faults.membership_change_every != Duration{0}) {
     options.node.founders = options.nodes;
-    options.nodes += number(0, 3);
+    options.nodes += random_u32(0, 3);
   }
   options.faults.transfer_every = random_interval_or_zero(seconds(4), milliseconds(200));
   options.node.leases = flip_coin();
@@ -157,7 +158,7 @@ WorldOptions ShrinkableWorldGenerator::draw_world(u64 seed) {
   // As in the swarm, three worlds in ten have disks without faults.
   options.faults = draw_faults(options.nodes);
   options.disk = draw_disk();
-  if (between(0, 9) < 3) {
+  if (random_u64(0, 9) < 3) {
     options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
     options.disk.short_ppm = options.disk.writeback_ppm = 0;
     options.faults.stall_every = options.faults.disk_full_every = Duration{0};
@@ -174,7 +175,7 @@ WorldOptions ShrinkableWorldGenerator::draw_world(u64 seed) {
 
 }  // namespace
 
-WorldOptions chosen_world(u64 seed, const Choose& choose) {
+WorldOptions chosen_world(u64 seed, const ChoiceSource& choose) {
   return ShrinkableWorldGenerator{choose}.draw_world(seed);
 }
 

@@ -9,8 +9,8 @@
 namespace snowflk::sim {
 
 /// Returns a number from `low` to `high`.
-using Choose = std::function<u64(u64 low, u64 high)>;
+using ChoiceSource = std::function<u64(u64 low, u64 high)>;
 
-WorldOptions chosen_world(u64 seed, const Choose& choose);
+WorldOptions chosen_world(u64 seed, const ChoiceSource& choose);
 
 }  // namespace snowflk::sim

@@ -13,8 +13,8 @@ void draw_lite_mode_world(u32 generator, WorldOptions& options) {
   if (generator >= 9) options.node.minor = kBaseProtocolVersion;
   if (generator >= 13) options.node.minor = 6;
   options.node.records_log_end = generator >= 14;
-  constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
-  options.nodes = kSizes[prng.below(std::size(kSizes))];
+  constexpr u32 kWeightedClusterSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
+  options.nodes = kWeightedClusterSizes[prng.below(std::size(kWeightedClusterSizes))];
   options.chaos = log_uniform(prng, milliseconds(500), milliseconds(1500));
   NetworkOptions& network = options.network;
   network.loss_ppm = random_ppm_or_zero(prng, 1'000, 100'000);

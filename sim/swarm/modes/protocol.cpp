@@ -10,7 +10,7 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-void draw_links(Prng& prng, NetworkOptions& network) {
+void draw_network_options(Prng& prng, NetworkOptions& network) {
   network.delay_min = log_uniform(prng, microseconds(100), milliseconds(10));
   network.delay_mean = log_uniform(prng, microseconds(500), milliseconds(40));
   network.loss_ppm = random_ppm_or_zero(prng, 10'000, 300'000);
@@ -29,20 +29,21 @@ void draw_links(Prng& prng, NetworkOptions& network) {
 /// Enables a random subset of fault classes. The total fault rate is independent of the subset
 /// size.
 void draw_fault_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
-  const u64 eighths_enabled = 1 + prng.below(4);
-  const Duration every =
-      log_uniform(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths_enabled);
+  const u64 enabled_share_in_eighths = 1 + prng.below(4);
+  const Duration every = log_uniform(prng, milliseconds(150), milliseconds(1200)) *
+                         static_cast<i64>(enabled_share_in_eighths);
   using enum FaultClass;
   // No clock jumps: Raft-only nodes never read the wall clock.
   for (const FaultClass kind :
        {process_crash, machine_crash, power_cut, pause, partition, one_way_partition, jam,
         client_partition, reset, stall, shape, rolling_partition, drift_change, crash_at_io,
         forced_leader_change, crash_loop, message_type_loss, targeted}) {
-    const FaultClassSpec& row = row_of(kind);
+    const FaultClassSpec& fault_spec = row_of(kind);
     const Duration sampled_interval = log_uniform(prng, every, every * 4);
-    if (!prng.chance({eighths_enabled, 8})) continue;
-    faults.*row.every = row.target_kind == FaultTarget::each_node ? sampled_interval * i64{nodes}
-                                                                  : sampled_interval;
+    if (!prng.chance({enabled_share_in_eighths, 8})) continue;
+    faults.*fault_spec.every = fault_spec.target_kind == FaultTarget::each_node
+                                   ? sampled_interval * i64{nodes}
+                                   : sampled_interval;
   }
   faults.down_mean = log_uniform(prng, milliseconds(5), milliseconds(500));
   faults.pause_mean = log_uniform(prng, milliseconds(50), milliseconds(800));
@@ -52,7 +53,7 @@ void draw_fault_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   if (prng.chance({1, 4})) faults.permanent_faults_max = minority_of(nodes);
 }
 
-void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
+void draw_raft_only_workload(Prng& prng, Duration chaos, WorkloadOptions& workload) {
   workload.clients = static_cast<u32>(1 + prng.below(6));
   workload.readers = static_cast<u32>(prng.below(workload.clients));
   workload.pinned_client_ppm = random_ppm_or_zero(prng, 250'000, 1'000'000);
@@ -72,13 +73,13 @@ void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
 // have them as constants.
 void draw_raft_only_world(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_protocol);
-  constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
-  options.nodes = kSizes[prng.below(std::size(kSizes))];
+  constexpr u32 kWeightedClusterSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
+  options.nodes = kWeightedClusterSizes[prng.below(std::size(kWeightedClusterSizes))];
   options.chaos = log_uniform(prng, seconds(4), seconds(15));
   options.converge_within = seconds(60);
-  draw_links(prng, options.network);
+  draw_network_options(prng, options.network);
   draw_fault_classes(prng, options.nodes, options.faults);
-  draw_proposals(prng, options.chaos, options.workload);
+  draw_raft_only_workload(prng, options.chaos, options.workload);
   options.disk.sync_mean = log_uniform(prng, microseconds(500), milliseconds(40));
   options.clock.drift_ppm_max = static_cast<u32>(log_uniform(prng, 200, 50'000));
   NodeSettings& node = options.node;

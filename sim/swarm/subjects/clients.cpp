@@ -27,12 +27,13 @@ void draw_workload(GeneratorState& state) {
   workload.operations = static_cast<u32>(log_uniform(prng, 120, 960));
   workload.keys = static_cast<u32>(1 + prng.below(10));
   const bool uses_large_values = prng.chance({1, 6});
-  const u64 small_value = log_uniform(prng, 4, 200);
-  const u64 large_value = log_uniform(prng, 500, 4'000);
-  const u64 link_saturating_value = log_uniform(prng, 2'000, 12'000);
-  workload.value_bytes = static_cast<u32>(uses_large_values ? large_value : small_value);
+  const u64 small_value_bytes = log_uniform(prng, 4, 200);
+  const u64 large_value_bytes = log_uniform(prng, 500, 4'000);
+  const u64 link_saturating_bytes = log_uniform(prng, 2'000, 12'000);
+  workload.value_bytes =
+      static_cast<u32>(uses_large_values ? large_value_bytes : small_value_bytes);
   if (state.options.network.bytes_per_second != 0) {
-    workload.value_bytes = static_cast<u32>(link_saturating_value);
+    workload.value_bytes = static_cast<u32>(link_saturating_bytes);
   }
   const i64 operations_per_client = std::max<i64>(1, workload.operations / workload.clients);
   workload.think_mean =
@@ -67,7 +68,7 @@ void draw_long_logs(GeneratorState& state) {
   workload.pipeline = pipeline_depth;
 }
 
-void draw_all_commands(GeneratorState& state) {
+void draw_full_command_mix(GeneratorState& state) {
   state.options.workload.msetnx_ppm = state.sample_or_zero(200'000, 1'000'000);
   state.options.workload.any_command_ppm = state.sample_or_zero(20'000, 1'000'000);
 }
@@ -107,7 +108,7 @@ void draw_pipelines(GeneratorState& state) {
   }
 }
 
-void draw_readers(GeneratorState& state) {
+void draw_read_only_clients(GeneratorState& state) {
   const bool enabled = state.sample_enabled();
   state.readers = static_cast<u32>(state.prng.below(state.options.workload.clients));
   if (enabled) state.options.workload.readers = state.readers;

@@ -14,7 +14,7 @@ void use_leases(Prng prng, WorldOptions& options) {
   if (prng.chance({1, 2})) options.clock.drift_ppm_max = kGeneratedDriftPpmMax;
   const bool drift_changes = options.faults.drift_change_every != Duration{0};
   node.lease_drift_ppm = drift_changes ? kGeneratedDriftPpmMax : options.clock.drift_ppm_max;
-  if (prng.chance({1, 3}) && node.check_quorum && !needs_steady_leader(options)) {
+  if (prng.chance({1, 3}) && node.check_quorum && !needs_stable_leader(options)) {
     node.leader_stickiness = false;
   }
 }
@@ -58,7 +58,7 @@ void draw_leases(GeneratorState& state) {
 
 /// Rounds event times and disables drift, so that timeouts coincide with other events.
 void draw_time_rounding(GeneratorState& state) {
-  if (!state.sample_enabled() || needs_steady_leader(state.options)) return;
+  if (!state.sample_enabled() || needs_stable_leader(state.options)) return;
   state.options.clock.tick = milliseconds(1);
   state.options.clock.drift_ppm_max = 0;
 }

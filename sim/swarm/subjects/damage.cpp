@@ -34,7 +34,7 @@ void draw_damaged_ranges(GeneratorState& state) {
   const Duration every = state.sample_or_zero(milliseconds(250), seconds(8));
   WorldOptions& options = state.options;
   if (options.node.records_log_end && options.faults.corruptible_nodes_max != 0 &&
-      !needs_steady_leader(options)) {
+      !needs_stable_leader(options)) {
     options.faults.damaged_range_every = every;
   }
 }

@@ -33,8 +33,8 @@ void draw_disk_queue_faults(GeneratorState& state) {
 }
 
 /// Slows snapshots and merges down, so that they overlap with other activity.
-void draw_slow_background(GeneratorState& state) {
-  if (needs_steady_leader(state.options)) return;
+void draw_slow_background_io(GeneratorState& state) {
+  if (needs_stable_leader(state.options)) return;
   state.options.disk.background_delay = state.sample_or_zero(milliseconds(1), milliseconds(30));
   if (state.sample_enabled()) {
     state.options.disk.slow_read_ppm = state.sample_or_zero(2'000, 100'000);
@@ -88,7 +88,7 @@ void fill_disks(Prng prng, WorldOptions& options) {
 
 /// Many entries exceed the preallocated segment. Follower replies are dropped, so followers hold
 /// more entries than the leader knows of.
-void outgrow_segments(Prng prng, WorldOptions& options) {
+void write_oversized_entries(Prng prng, WorldOptions& options) {
   options.nodes = 3;
   options.chaos = seconds(3);
   options.faults.one_way_every = log_uniform(prng, milliseconds(200), seconds(1));

@@ -53,7 +53,7 @@ void enforce_fault_model(GeneratorState& state) {
 
 /// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
 /// limit there. A newly bootstrapped cluster also starts with the old behaviour.
-void fit_state_size_limit(GeneratorState& state) {
+void constrain_state_size_limit(GeneratorState& state) {
   NodeSettings& node = state.options.node;
   const bool predates_full_state_snapshots =
       protocol_version_at(node.minor, first_version(state.options)) < machine::kFullStateMinVersion;
@@ -70,7 +70,7 @@ void avoid_indeterminate_keys(WorldOptions& options) {
   }
 }
 
-bool needs_steady_leader(const WorldOptions& options) {
+bool needs_stable_leader(const WorldOptions& options) {
   return options.faults.roll_back_every != Duration{0} || options.faults.stop_one_by_one;
 }
 

@@ -29,7 +29,7 @@ void draw_timeouts_and_sizes(GeneratorState& state) {
 
 /// Shortens the time for which a node queues a request while it knows no leader, so that some
 /// queued requests time out during an election and others do not.
-void draw_short_park_timeout(GeneratorState& state) {
+void draw_short_leader_wait(GeneratorState& state) {
   Prng private_prng = state.private_random_stream(1);
   if (!private_prng.chance(state.probability)) return;
   state.options.node.park_timeout = log_uniform(private_prng, milliseconds(4), milliseconds(100));
@@ -55,16 +55,17 @@ void draw_small_limits(GeneratorState& state) {
   Prng& prng = state.prng;
   constexpr Ratio kLoweringProbabilities[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio probability = kLoweringProbabilities[prng.below(std::size(kLoweringProbabilities))];
-  for (const PinnedNodeLimit& row : kPinnedNodeLimits) {
-    if (row.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
-    const u64 approximate_sqrt = u64{1} << (std::bit_width(row.default_value) / 2);
-    const u64 upper_limit = std::min(row.default_value, 4 * std::max(row.least, approximate_sqrt));
-    const u64 small_limit = log_uniform(prng, row.least, upper_limit);
-    if (prng.chance(probability)) state.options.node.*row.member = small_limit;
+  for (const PinnedNodeLimit& limit_spec : kPinnedNodeLimits) {
+    if (limit_spec.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
+    const u64 approximate_sqrt = u64{1} << (std::bit_width(limit_spec.default_value) / 2);
+    const u64 upper_limit =
+        std::min(limit_spec.default_value, 4 * std::max(limit_spec.least, approximate_sqrt));
+    const u64 small_limit = log_uniform(prng, limit_spec.least, upper_limit);
+    if (prng.chance(probability)) state.options.node.*limit_spec.member = small_limit;
   }
 }
 
-void draw_newer_limits(GeneratorState& state) {
+void draw_watch_and_fetch_limits(GeneratorState& state) {
   NodeSettings& node = state.options.node;
   if (state.sample_enabled()) node.changed_keys_max = log_uniform(state.prng, u64{1}, u64{16});
   if (state.sample_enabled()) {
@@ -82,7 +83,7 @@ void draw_storage_features(GeneratorState& state) {
   node.copies_hints = state.sample_enabled();
 }
 
-void draw_server_storage(GeneratorState& state) {
+void draw_server_storage_defaults(GeneratorState& state) {
   NodeSettings& node = state.options.node;
   if (state.sample_enabled()) {
     node.compacts = node.repairs = node.reserves = node.copies_hints = true;
@@ -117,8 +118,8 @@ void draw_no_check_quorum(GeneratorState& state) {
   faults.cut_mean = mean_partition_duration;
 }
 
-void draw_varied_settings(GeneratorState& state) {
-  if (state.sample_enabled() && !needs_steady_leader(state.options)) {
+void draw_randomized_settings(GeneratorState& state) {
+  if (state.sample_enabled() && !needs_stable_leader(state.options)) {
     state.options.node.randomized_settings_ppm = kMillion / 2;
   }
 }

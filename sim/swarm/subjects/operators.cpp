@@ -57,7 +57,7 @@ void draw_operator_commands(GeneratorState& state) {
 
 void draw_member_changes(GeneratorState& state) {
   WorldOptions& options = state.options;
-  if (!state.sample_enabled() || needs_steady_leader(options) || corrupts_sole_node(options)) {
+  if (!state.sample_enabled() || needs_stable_leader(options) || corrupts_sole_node(options)) {
     return;
   }
   change_members(state.private_random_stream(1), options);
@@ -65,23 +65,23 @@ void draw_member_changes(GeneratorState& state) {
 
 void draw_leadership_transfers(GeneratorState& state) {
   const Duration every = log_uniform(state.prng, milliseconds(100), seconds(4));
-  if (state.sample_enabled() && !needs_steady_leader(state.options)) {
+  if (state.sample_enabled() && !needs_stable_leader(state.options)) {
     state.options.faults.transfer_every = every;
   }
 }
 
-void draw_wrong_bootstraps(GeneratorState& state) {
+void draw_mistaken_bootstraps(GeneratorState& state) {
   const u32 probability = state.sample_or_zero(500'000, 1'000'000);
   if (state.options.faults.wipe_every != Duration{0}) {
     state.options.faults.wrong_bootstrap_ppm = probability;
   }
 }
 
-void draw_wrong_members(GeneratorState& state) {
+void draw_wrong_member_lists(GeneratorState& state) {
   state.options.faults.wrong_members_ppm = state.sample_or_zero(10'000, 100'000);
 }
 
-void draw_wrong_replacements(GeneratorState& state) {
+void draw_mistaken_replacements(GeneratorState& state) {
   state.options.faults.operator_error_every = state.sample_or_zero(seconds(2), seconds(16));
 }
 

@@ -32,11 +32,11 @@ void inject_state_divergence(Prng prng, WorldOptions& options);
 void draw_disk_latencies(GeneratorState& state);
 void draw_disk_faults(GeneratorState& state);
 void draw_disk_queue_faults(GeneratorState& state);
-void draw_slow_background(GeneratorState& state);
+void draw_slow_background_io(GeneratorState& state);
 void draw_reliable_disks(GeneratorState& state);
 void stall_after_last_write(Prng prng, WorldOptions& options);
 void fill_disks(Prng prng, WorldOptions& options);
-void outgrow_segments(Prng prng, WorldOptions& options);
+void write_oversized_entries(Prng prng, WorldOptions& options);
 void degrade_member_disks(Prng prng, WorldOptions& options);
 
 // damage.cpp
@@ -74,9 +74,9 @@ void draw_graceful_restarts(GeneratorState& state);
 void draw_operator_commands(GeneratorState& state);
 void draw_member_changes(GeneratorState& state);
 void draw_leadership_transfers(GeneratorState& state);
-void draw_wrong_bootstraps(GeneratorState& state);
-void draw_wrong_members(GeneratorState& state);
-void draw_wrong_replacements(GeneratorState& state);
+void draw_mistaken_bootstraps(GeneratorState& state);
+void draw_wrong_member_lists(GeneratorState& state);
+void draw_mistaken_replacements(GeneratorState& state);
 void draw_upgrades(GeneratorState& state);
 void draw_older_initial_version(GeneratorState& state);
 void draw_older_protocol(GeneratorState& state);
@@ -92,12 +92,12 @@ void draw_more_keys(GeneratorState& state);
 void draw_empty_values(GeneratorState& state);
 void draw_long_values(GeneratorState& state);
 void draw_long_logs(GeneratorState& state);
-void draw_all_commands(GeneratorState& state);
+void draw_full_command_mix(GeneratorState& state);
 void draw_colliding_keys(GeneratorState& state);
 void draw_keyspace_commands(GeneratorState& state);
 void draw_read_only_transactions(GeneratorState& state);
 void draw_pipelines(GeneratorState& state);
-void draw_readers(GeneratorState& state);
+void draw_read_only_clients(GeneratorState& state);
 void draw_pinned_clients(GeneratorState& state);
 void draw_sessions(GeneratorState& state);
 void draw_workload_bias(GeneratorState& state);
@@ -108,24 +108,24 @@ void use_steady_write_workload(Prng& prng, WorldOptions& options);
 
 // nodes.cpp
 void draw_timeouts_and_sizes(GeneratorState& state);
-void draw_short_park_timeout(GeneratorState& state);
+void draw_short_leader_wait(GeneratorState& state);
 void draw_small_segments(GeneratorState& state);
 void draw_step_work_limits(GeneratorState& state);
 void draw_small_limits(GeneratorState& state);
-void draw_newer_limits(GeneratorState& state);
+void draw_watch_and_fetch_limits(GeneratorState& state);
 void draw_storage_features(GeneratorState& state);
-void draw_server_storage(GeneratorState& state);
+void draw_server_storage_defaults(GeneratorState& state);
 void draw_log_end_records(GeneratorState& state);
 void draw_directory_id_exchange(GeneratorState& state);
 void draw_request_batching(GeneratorState& state);
 void draw_no_check_quorum(GeneratorState& state);
-void draw_varied_settings(GeneratorState& state);
+void draw_randomized_settings(GeneratorState& state);
 
 // mix.cpp
 void draw_size_and_duration(GeneratorState& state);
 void draw_short_run(GeneratorState& state);
-void draw_fault_free(GeneratorState& state);
-void draw_fewer_faults(GeneratorState& state);
+void draw_fault_free_world(GeneratorState& state);
+void draw_fault_subset(GeneratorState& state);
 void draw_targeted_faults(GeneratorState& state);
 void draw_exclusive_profile(GeneratorState& state);
 void apply_exclusive_profile(GeneratorState& state);
@@ -140,12 +140,12 @@ WorldOptions with_faults_disabled(WorldOptions options);
 
 // limits.cpp
 void enforce_fault_model(GeneratorState& state);
-void fit_state_size_limit(GeneratorState& state);
+void constrain_state_size_limit(GeneratorState& state);
 /// Disables keyspace commands if a sole voter may be corrupted. They can leave keys in an unknown
 /// state (core/kv/damage.hpp), which the reference model does not implement.
 void avoid_indeterminate_keys(WorldOptions& options);
 /// Whether the world's stress profile requires that no fault deposes the leader.
-bool needs_steady_leader(const WorldOptions& options);
+bool needs_stable_leader(const WorldOptions& options);
 bool corrupts_sole_node(const WorldOptions& options);
 constexpr u32 minority_of(u32 nodes) { return (nodes - 1) / 2; }
 

@@ -11,10 +11,10 @@ namespace snowflk::sim {
 namespace {
 
 Violation bookkeeping_violation(const StepView& view, const char* rule,
-                                const std::string& false_statement) {
+                                const std::string& false_belief) {
   return violation_of("true_beliefs",
                       fmt::format("node {} wrongly believes at {} that {}", view.node.value,
-                                  text_of(view.at), false_statement),
+                                  text_of(view.at), false_belief),
                       rule);
 }
 

@@ -30,8 +30,8 @@ bool must_campaign(const node::Node& node, Instant now) {
 }  // namespace
 
 Finding CampaignsOnTimeout::observe(const StepView& view) {
-  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
-  Timer& timer = nodes_[view.node.value - 1];
+  if (timers_.size() < view.node.value) timers_.resize(view.node.value);
+  Timer& timer = timers_[view.node.value - 1];
   const raft::Raft* raft = view.raft;
   timer.is_stopping = (timer.is_stopping || view.stop_requested) && view.halt.empty();
   const bool is_follower = raft != nullptr && raft->role() == raft::Role::follower;

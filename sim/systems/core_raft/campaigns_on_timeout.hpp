@@ -21,7 +21,7 @@ class CampaignsOnTimeout {
     Instant deadline = kNever;  // election timer after the previous step
     bool is_stopping = false;   // a shutdown was requested
   };
-  std::vector<Timer> nodes_;  // indexed by node id - 1
+  std::vector<Timer> timers_;  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

@@ -43,7 +43,7 @@ void PreVoteRules::count_pre_vote(const StepView& view, PreVoteState& state) {
 
 Finding PreVoteRules::observe(const StepView& view) {
   Finding finding;
-  PreVoteState& state = element_for_node(nodes_, view.node);
+  PreVoteState& state = element_for_node(pre_vote_states_, view.node);
   count_pre_vote(view, state);
   for_each_event(
       view,

@@ -30,7 +30,7 @@ class PreVoteRules {
   static void count_pre_vote(const StepView& view, PreVoteState& state);
   Finding check_pre_vote_grant(const StepView& view, const PreVoteState& previous) const;
 
-  PerNodeArray<PreVoteState> nodes_{};
+  PerNodeArray<PreVoteState> pre_vote_states_{};
 };
 
 /// "matchIndex[]: index of highest log entry known to be replicated on server (... increases

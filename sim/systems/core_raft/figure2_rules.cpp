@@ -28,7 +28,7 @@ Finding ElectionRestriction::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
     const auto request = peek_vote_request(send.frame);
     if (!request) continue;
-    candidacies_[Candidacy{.term = request->term, .candidate = view.node}] =
+    log_end_by_candidacy_[Candidacy{.term = request->term, .candidate = view.node}] =
         LogEnd{.last_term = request->last_log_term, .last_index = request->last_log_index};
   }
   Finding finding;
@@ -40,8 +40,8 @@ Finding ElectionRestriction::observe(const StepView& view) {
 
 Finding ElectionRestriction::check_granted_vote(const StepView& view,
                                                 const Candidacy& candidacy) const {
-  const auto found = candidacies_.find(candidacy);
-  if (found == candidacies_.end() || view.log == nullptr) return std::nullopt;
+  const auto found = log_end_by_candidacy_.find(candidacy);
+  if (found == log_end_by_candidacy_.end() || view.log == nullptr) return std::nullopt;
   const LogEnd voter_log_end{.last_term = view.log->last_term(),
                              .last_index = view.log->last_index()};
   const LogEnd& candidate_log_end = found->second;
@@ -129,9 +129,9 @@ Finding FastLogBacktracking::check_next_probe(const StepView& view) const {
   }
   if (progress.state != raft::ProgressState::probe) return std::nullopt;
   view.mark_property_checked("whole_terms_skipped");
-  const LogIndex bound = std::max(reply->conflict_index, progress.match_index);
+  const LogIndex max_probe_index = std::max(reply->conflict_index, progress.match_index);
   const LogIndex next_probe = progress.next_index.previous();
-  if (next_probe < rejected_index && next_probe <= bound) return std::nullopt;
+  if (next_probe < rejected_index && next_probe <= max_probe_index) return std::nullopt;
   return violation_of(
       "whole_terms_skipped",
       "node " + text_of(view.node) + ", the leader of term " + std::to_string(view.term.value) +

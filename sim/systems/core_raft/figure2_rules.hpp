@@ -27,7 +27,7 @@ class ElectionRestriction {
   };
   Finding check_granted_vote(const StepView& view, const Candidacy& candidacy) const;
 
-  FlatMap<Candidacy, LogEnd> candidacies_;
+  FlatMap<Candidacy, LogEnd> log_end_by_candidacy_;
 };
 
 /// §5.4.2: "Only log entries from the leader's current term are committed by counting replicas",

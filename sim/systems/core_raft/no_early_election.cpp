@@ -7,11 +7,11 @@
 namespace snowflk::sim {
 
 Finding NoEarlyElection::observe(const StepView& view, bool heard_from_leader) {
-  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
+  if (last_timer_resets_.size() < view.node.value) last_timer_resets_.resize(view.node.value);
   Finding finding;
   bool was_rejected = false;
   for_each_event(
-      view, [&](const node::Started&) { nodes_[view.node.value - 1].reset(); },
+      view, [&](const node::Started&) { last_timer_resets_[view.node.value - 1].reset(); },
       [&](const raft::VoteGranted&) { reset(view, Reason::vote_granted); },
       [&](const raft::PreVoteStarted&) {
         finding = check_pre_vote_start(view);
@@ -24,11 +24,11 @@ Finding NoEarlyElection::observe(const StepView& view, bool heard_from_leader) {
 }
 
 void NoEarlyElection::reset(const StepView& view, Reason reason) {
-  nodes_[view.node.value - 1] = TimerReset{.clock = view.clock, .reason = reason};
+  last_timer_resets_[view.node.value - 1] = TimerReset{.clock = view.clock, .reason = reason};
 }
 
 Finding NoEarlyElection::check_pre_vote_start(const StepView& view) const {
-  const auto& last_reset = nodes_[view.node.value - 1];
+  const auto& last_reset = last_timer_resets_[view.node.value - 1];
   if (last_reset) view.mark_property_checked("election_patience");
   if (!last_reset || view.clock - last_reset->clock >= timeout_min_) return std::nullopt;
   const auto reason_text = [&] {

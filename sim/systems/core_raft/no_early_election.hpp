@@ -34,7 +34,7 @@ class NoEarlyElection {
 
   Duration timeout_min_;
   // Last timer reset since each node started, indexed by id - 1.
-  std::vector<std::optional<TimerReset>> nodes_;
+  std::vector<std::optional<TimerReset>> last_timer_resets_;
 };
 
 }  // namespace snowflk::sim

@@ -15,8 +15,8 @@ inline bool is_sampled_for_probe(const StepView& view, u64 sample_period) {
   if (sample_hash % sample_period != 0) return false;
   const u64 entries =
       view.log == nullptr ? 0 : view.log->last_index().next() - view.log->first_index();
-  const u64 rows = view.state->replica().records().keydir().size() + entries;
-  return sample_hash / sample_period % (1 + rows / kSamplingSizeUnit) == 0;
+  const u64 entry_and_key_count = view.state->replica().records().keydir().size() + entries;
+  return sample_hash / sample_period % (1 + entry_and_key_count / kSamplingSizeUnit) == 0;
 }
 
 }  // namespace snowflk::sim

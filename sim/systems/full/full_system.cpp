@@ -19,7 +19,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Returns true while faults that lose data must wait, because the cluster is still forming.
-bool is_bootstrap_protected(const World& world) {
+bool is_cluster_still_forming(const World& world) {
   if (!world.options().faults.waits_for_bootstrap) return false;
   const u16 initial_version =
       protocol_version_at(world.options().node.minor, first_version(world.options()));
@@ -36,7 +36,7 @@ bool is_bootstrap_protected(const World& world) {
 /// Returns true if the cluster could recover from disk corruption. It cannot while it is still
 /// forming (FaultOptions::waits_for_bootstrap), or if the fault-free disks are not a majority.
 bool can_tolerate_corruption(const World& world) {
-  if (is_bootstrap_protected(world)) return false;
+  if (is_cluster_still_forming(world)) return false;
   if (world.options().faults.membership_change_every == Duration{0} ||
       world.options().safety_only) {
     return true;
@@ -90,8 +90,8 @@ class FullSystem final : public System {
            can_tolerate_corruption(world);
   }
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
-    return is_bootstrap_protected(world) ? std::vector<FaultyNode>{}
-                                         : choose_faulty_minority(world, {});
+    return is_cluster_still_forming(world) ? std::vector<FaultyNode>{}
+                                           : choose_faulty_minority(world, {});
   }
 
   [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
@@ -100,7 +100,7 @@ class FullSystem final : public System {
     return !run.settings.runs_probes || run.run_probe(check_connections);
   }
   [[nodiscard]] bool prepare_healing(scenario::RunState& run) const override {
-    return upgrade_abandoned_members(run) && stop_outdated_state_machines(run);
+    return upgrade_outdated_members(run) && stop_outdated_state_machines(run);
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return full_nodes_converge(run, limit);
@@ -146,7 +146,7 @@ class FullSystem final : public System {
     const bool is_recorded = run.scenario->recorded;
     if (const auto* compact = step.args_if<scenario::CompactArgs>()) {
       // A recorded schedule replays the input even if it has no effect.
-      return is_recorded ? "" : why_no_compaction(run, *compact, node);
+      return is_recorded ? "" : why_cannot_compact(run, *compact, node);
     }
     // Shrinking a schedule can change the directory id that a node ends up with.
     const bool has_wrong_directory =

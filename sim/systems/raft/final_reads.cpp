@@ -12,7 +12,7 @@ bool final_reads(RunState& run, VirtualTime limit) {
   const VirtualTime old_timers_expired_at =
       limit - options.converge_within + options.node.election_timeout_max * 2;
   for (;;) {
-    const ReadRound round{run.world};
+    const FinalReadRoundChecker round{run.world};
     const bool old_timers_may_be_pending = run.world.now() < old_timers_expired_at;
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!await_quiescence(run, limit)) return false;

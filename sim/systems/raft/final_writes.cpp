@@ -44,13 +44,13 @@ bool check_writes_accepted(RunState& run, VirtualTime limit) {
 bool await_write_and_quiescence(RunState& run, VirtualTime limit, bool reports_retry) {
   constexpr Duration kPollInterval = milliseconds(20);
   const World& world = run.world;
-  Term written_term;
+  Term last_written_term;
   Term attempted_term;
-  while (written_term != current_leader_term(world) || !why_not_converged(run).empty()) {
+  while (last_written_term != current_leader_term(world) || !why_not_converged(run).empty()) {
     const NodeId leader = world.leader();
     const Term term = current_leader_term(world);
     const bool needs_write =
-        !leader.nobody() && is_participant(world, leader) && term != written_term;
+        !leader.nobody() && is_participant(world, leader) && term != last_written_term;
     if (world.now() >= limit) {
       const std::string no_write_message =
           fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
@@ -61,7 +61,7 @@ bool await_write_and_quiescence(RunState& run, VirtualTime limit, bool reports_r
         std::exchange(reports_retry, false)) {
       run.narrate(kWriteRetryMessage);
     }
-    if (needs_write && try_to_write(run, leader) == Outcome::ok) written_term = term;
+    if (needs_write && try_to_write(run, leader) == Outcome::ok) last_written_term = term;
     if (run.violation || !run.run_for(kPollInterval)) return false;
   }
   return true;

@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-raft::Log stored_log(const LightStep& step) {
+raft::Log stored_log(const InMemoryStep& step) {
   std::vector<raft::EntryInfo> infos;
   for (const StoredEntry& entry : step.storage.log()) {
     infos.push_back(make_entry_info(entry.term, entry.command));
@@ -18,7 +18,7 @@ raft::Log stored_log(const LightStep& step) {
 
 }  // namespace
 
-CoreRaft::CoreRaft(const LightStep& step, Incarnation incarnation, u64 entropy)
+CoreRaft::CoreRaft(const InMemoryStep& step, Incarnation incarnation, u64 entropy)
     : raft_(node::raft_options(step.options), step.storage.hard_state(), stored_log(step),
             step.storage.commit_index(), Prng{entropy, step.options.self.value, 0}, step.now),
       last_written_hard_state_(step.storage.hard_state()),
@@ -29,7 +29,7 @@ CoreRaft::CoreRaft(const LightStep& step, Incarnation incarnation, u64 entropy)
                           .commit_index = raft_.commit_index()});
 }
 
-void CoreRaft::on_frame(const LightStep& step, const node::FrameReceived& input) {
+void CoreRaft::on_frame(const InMemoryStep& step, const node::FrameReceived& input) {
   const auto frame = wire::decode(step.options.cluster, input.frame, step.options.version);
   if (!frame) return step.emit(node::FrameRejected{.from = input.from, .fault = frame.error()});
   std::visit(
@@ -45,18 +45,18 @@ void CoreRaft::on_frame(const LightStep& step, const node::FrameReceived& input)
   process_raft_output(step, std::get_if<wire::AppendEntriesView>(&frame->body));
 }
 
-void CoreRaft::on_deadline(const LightStep& step) {
+void CoreRaft::on_deadline(const InMemoryStep& step) {
   raft_.on_deadline(step.now, raft_output_);
   process_raft_output(step);
 }
 
-void CoreRaft::campaign(const LightStep& step) {
+void CoreRaft::campaign(const InMemoryStep& step) {
   if (raft_.role() == raft::Role::leader) return;
   raft_.campaign(step.now, raft_output_);
   process_raft_output(step);
 }
 
-void CoreRaft::propose(const LightStep& step, Bytes command) {
+void CoreRaft::propose(const InMemoryStep& step, Bytes command) {
   const auto size = static_cast<u32>(command.size());
   const auto index = raft_.propose(step.now, raft::EntryKind::command, size, raft_output_);
   SNOWFLK_ASSERT(index.has_value());
@@ -64,14 +64,14 @@ void CoreRaft::propose(const LightStep& step, Bytes command) {
   process_raft_output(step);
 }
 
-std::optional<raft::ReadId> CoreRaft::read(const LightStep& step) {
+std::optional<raft::ReadId> CoreRaft::read(const InMemoryStep& step) {
   last_issued_read_id_.value += 1;
   if (!raft_.read_index(step.now, last_issued_read_id_, raft_output_)) return std::nullopt;
   process_raft_output(step);
   return last_issued_read_id_;
 }
 
-void CoreRaft::finish_step(const LightStep& step, Registers& registers) {
+void CoreRaft::finish_step(const InMemoryStep& step, RegisterStateMachine& registers) {
   while (gate_.open(step.storage.synced_ticket())) {
     const raft::Outgoing message = gate_.release();
     if (message.to != step.options.self) {
@@ -88,7 +88,7 @@ void CoreRaft::finish_step(const LightStep& step, Registers& registers) {
 
 // Persists hard state, truncation and new entries in that order. Messages that depend on them are
 // held until all are durable.
-void CoreRaft::process_raft_output(const LightStep& step,
+void CoreRaft::process_raft_output(const InMemoryStep& step,
                                    const wire::AppendEntriesView* received_append) {
   if (raft_.hard_state() != last_written_hard_state_) {
     last_written_hard_state_ = raft_.hard_state();
@@ -129,7 +129,7 @@ void CoreRaft::process_raft_output(const LightStep& step,
   raft_output_.clear();
 }
 
-void CoreRaft::transmit(const LightStep& step, const raft::Outgoing& message) {
+void CoreRaft::transmit(const InMemoryStep& step, const raft::Outgoing& message) {
   step.send(message.to, [&](wire::Sender sender, std::vector<std::byte>& out) {
     const auto* append = std::get_if<raft::AppendEntries>(&message.message);
     if (append == nullptr) return wire::encode(sender, message.message, out);

@@ -7,33 +7,33 @@
 
 #include "core/node/replication/durability_gate.hpp"
 #include "sim/base/raft_view.hpp"
-#include "sim/systems/light/registers.hpp"
+#include "sim/systems/in_memory/registers.hpp"
 
 namespace snowflk::sim {
 
 class CoreRaft {
  public:
-  CoreRaft(const LightStep& step, Incarnation incarnation, u64 entropy);
+  CoreRaft(const InMemoryStep& step, Incarnation incarnation, u64 entropy);
 
-  void on_frame(const LightStep& step, const node::FrameReceived& input);
-  void on_deadline(const LightStep& step);
-  void campaign(const LightStep& step);
+  void on_frame(const InMemoryStep& step, const node::FrameReceived& input);
+  void on_deadline(const InMemoryStep& step);
+  void campaign(const InMemoryStep& step);
   /// REQUIRES: this node is the leader.
-  void propose(const LightStep& step, Bytes command);
+  void propose(const InMemoryStep& step, Bytes command);
   /// Starts a ReadIndex read. Returns nullopt if no leader is known.
-  std::optional<raft::ReadId> read(const LightStep& step);
+  std::optional<raft::ReadId> read(const InMemoryStep& step);
   /// Call at the end of each step. Sends the messages whose state is now durable and completes
   /// reads.
-  void finish_step(const LightStep& step, Registers& registers);
+  void finish_step(const InMemoryStep& step, RegisterStateMachine& registers);
 
   [[nodiscard]] Instant deadline() const { return raft_.deadline(); }
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
 
  private:
   /// Executes Raft's output. `received_append` is the AppendEntries message just processed, if any.
-  void process_raft_output(const LightStep& step,
+  void process_raft_output(const InMemoryStep& step,
                            const wire::AppendEntriesView* received_append = nullptr);
-  void transmit(const LightStep& step, const raft::Outgoing& message);
+  void transmit(const InMemoryStep& step, const raft::Outgoing& message);
 
   raft::Raft raft_;
   raft::HardState last_written_hard_state_;

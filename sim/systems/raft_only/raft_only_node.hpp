@@ -1,14 +1,14 @@
 // A Raft-only node: core/raft with in-memory registers instead of the storage engine.
 #pragma once
 
-#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/in_memory/in_memory_node.hpp"
 #include "sim/systems/raft_only/core_raft.hpp"
 
 namespace snowflk::sim {
 
-class RaftOnlyNode final : public LightNode {
+class RaftOnlyNode final : public InMemoryNode {
  public:
-  using LightNode::LightNode;
+  using InMemoryNode::InMemoryNode;
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<RaftOnlyNode>(*this);
   }
@@ -16,27 +16,28 @@ class RaftOnlyNode final : public LightNode {
   [[nodiscard]] const raft::Raft* raft() const override { return core_ ? &core_->raft() : nullptr; }
 
  protected:
-  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override {
+  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override {
     core_.emplace(step, incarnation, entropy);
   }
-  void on_frame(const LightStep& step, const node::FrameReceived& input) override {
+  void on_frame(const InMemoryStep& step, const node::FrameReceived& input) override {
     core_->on_frame(step, input);
   }
-  void on_deadline(const LightStep& step) override { core_->on_deadline(step); }
-  void on_campaign(const LightStep& step) override { core_->campaign(step); }
+  void on_deadline(const InMemoryStep& step) override { core_->on_deadline(step); }
+  void on_campaign(const InMemoryStep& step) override { core_->campaign(step); }
 
-  void on_request(const LightStep& step, const node::ClientRequest& request) override {
+  void on_request(const InMemoryStep& step, const node::ClientRequest& request) override {
     const auto call = parse_register_call(request.command);
     SNOWFLK_ASSERT(call.has_value());  // The scenario parser refuses other commands.
     if (call->value) return propose(step, request, [&] { core_->propose(step, request.command); });
-    const Registers::Requester requester{.client = request.client, .request = request.request};
+    const RegisterStateMachine::Requester requester{.client = request.client,
+                                                    .request = request.request};
     const auto id = core_->read(step);
-    if (!id) return Registers::refuse(step, requester, machine::kNoLeaderText);
-    registers().wait(Registers::Read{requester, std::string{call->key}, *id,
-                                     step.now + options().request_timeout});
+    if (!id) return RegisterStateMachine::refuse(step, requester, machine::kNoLeaderText);
+    registers().wait(RegisterStateMachine::Read{requester, std::string{call->key}, *id,
+                                                step.now + options().request_timeout});
   }
 
-  Instant finish_step(const LightStep& step) override {
+  Instant finish_step(const InMemoryStep& step) override {
     core_->finish_step(step, registers());
     return core_->deadline();
   }

@@ -2,8 +2,8 @@
 // these simulate much faster than full nodes.
 #include "sim/check/convergence/participants.hpp"
 #include "sim/systems/core_raft/core_checks.hpp"
-#include "sim/systems/light/light_system.hpp"
-#include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/in_memory/in_memory_system.hpp"
+#include "sim/systems/in_memory/raft_convergence.hpp"
 #include "sim/systems/raft/await_quiescence.hpp"
 #include "sim/systems/raft/final_reads.hpp"
 #include "sim/systems/raft/final_writes.hpp"
@@ -23,7 +23,7 @@ bool check_core_raft_serving(scenario::RunState& run, VirtualTime limit) {
   return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));
 }
 
-class RaftOnlySystem final : public LightSystem {
+class RaftOnlySystem final : public InMemorySystem {
  public:
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
@@ -34,17 +34,18 @@ class RaftOnlySystem final : public LightSystem {
   }
   [[nodiscard]] bool has_properties(PropertyFamily family) const override {
     using enum PropertyFamily;
-    return family == raft || family == core_raft || family == light_raft;
+    return family == raft || family == core_raft || family == in_memory_raft;
   }
   [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
     return CommandMix::get_and_set;
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
-    return light_raft_converges(run, limit, check_core_raft_serving);
+    return in_memory_raft_converges(run, limit, check_core_raft_serving);
   }
 
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
-    return key == "stage" || key == "waive" ? kKeyNeedsUserCode : LightSystem::unsupported_key(key);
+    return key == "stage" || key == "waive" ? kKeyNeedsUserCode
+                                            : InMemorySystem::unsupported_key(key);
   }
 
  protected:

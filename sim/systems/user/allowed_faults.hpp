@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 
 /// A bitmask (bit id - 1) of the nodes that have crashed and are still down or recovering.
-u32 nodes_down(const World& world);
+u32 down_node_mask(const World& world);
 /// Whether crashing `node` now stays within the fault model's limit of down nodes.
 bool may_crash(const World& world, NodeId node);
 /// Randomly picks the nodes that stay down permanently, within the fault model's limits.

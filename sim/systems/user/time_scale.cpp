@@ -14,15 +14,15 @@ constexpr u64 kEventsWhilePartitionedMax = 3'000;
 /// Timeouts up to this length need no scaling, because the default faults already outlast them.
 constexpr Duration kUnscaledTimeoutMax = milliseconds(500);
 
-class Calibration final : private scenario::Watcher {
+class TimeScaleCalibration final : private scenario::Watcher {
  public:
-  Calibration(const scenario::Scenario& empty, const WorldOptions& options)
+  TimeScaleCalibration(const scenario::Scenario& empty, const WorldOptions& options)
       : run_(empty, options, this) {}
 
   MeasuredTimeScale measure() {
     probe(kEventsUntilServedMax, true);
     Duration longest_timeout = has_served_client() ? elapsed() : Duration{0};
-    const std::set<Duration> timers = timers_;
+    const std::set<Duration> timers = timer_lengths_;
 
     phase_start_ = run_.world.now();
     last_new_action_at_ = Duration{0};
@@ -32,9 +32,10 @@ class Calibration final : private scenario::Watcher {
     probe(kEventsWhilePartitionedMax, false);
     // The probe writes are sent at growing intervals, so they overestimate a timeout by up to 25%.
     // Prefer the exact length of a timer in that range, if the node set one.
-    const auto cause = timers_.lower_bound(last_new_action_at_ * 3 / 4);
-    const bool has_timer = cause != timers_.end() && *cause <= last_new_action_at_;
-    longest_timeout = std::max(longest_timeout, has_timer ? *cause : last_new_action_at_);
+    const auto matching_timer = timer_lengths_.lower_bound(last_new_action_at_ * 3 / 4);
+    const bool has_timer =
+        matching_timer != timer_lengths_.end() && *matching_timer <= last_new_action_at_;
+    longest_timeout = std::max(longest_timeout, has_timer ? *matching_timer : last_new_action_at_);
 
     MeasuredTimeScale measured;
     for (const Duration timer : timers) {
@@ -45,9 +46,9 @@ class Calibration final : private scenario::Watcher {
       }
     }
     // Backoff makes timers grow while links are cut, but not far beyond the time that has passed.
-    if (!run_.violation && !timers_.empty() &&
-        *timers_.rbegin() > std::max({longest_timeout, elapsed(), seconds(1)}) * 2) {
-      measured.ignored_timer = *timers_.rbegin();
+    if (!run_.violation && !timer_lengths_.empty() &&
+        *timer_lengths_.rbegin() > std::max({longest_timeout, elapsed(), seconds(1)}) * 2) {
+      measured.ignored_timer = *timer_lengths_.rbegin();
     }
     constexpr Duration kRoundingUnit = milliseconds(100);
     const Duration rounded = kRoundingUnit * (longest_timeout.value / kRoundingUnit.value);
@@ -100,7 +101,8 @@ class Calibration final : private scenario::Watcher {
     for (const node::Send& send : record.effects->sends) {
       observe(record.node, frame_name(send.frame));
     }
-    timers_.insert(dynamic_cast<const UserNode&>(*world.host(record.node).node).longest_timer());
+    timer_lengths_.insert(
+        dynamic_cast<const UserNode&>(*world.host(record.node).node).longest_timer());
   }
 
   scenario::RunState run_;
@@ -108,7 +110,7 @@ class Calibration final : private scenario::Watcher {
   std::vector<std::pair<NodeId, OperationId>> writes_;
   // The kinds of messages that each node has sent.
   std::set<std::pair<NodeId, std::string>> seen_actions_;
-  std::set<Duration> timers_;
+  std::set<Duration> timer_lengths_;
   Duration last_new_action_at_;  // when `seen_actions_` last grew
   bool has_reply_ = false;
 };
@@ -121,7 +123,7 @@ MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& sco
   empty.scope = scope;
   empty.nodes = std::clamp(empty.nodes, scope.nodes_min, scope.nodes_max);
   empty.checked = false;
-  return Calibration{empty, scenario::run_options(empty, 1)}.measure();
+  return TimeScaleCalibration{empty, scenario::run_options(empty, 1)}.measure();
 }
 
 // A system may have short timeouts besides its longest. So an eighth of the worlds are not scaled,

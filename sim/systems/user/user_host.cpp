@@ -27,7 +27,7 @@ UserHost::UserHost(const AnyProtocol& code, const node::Options& options, u64 en
                 .heartbeat_interval = protocol::Time{options.heartbeat_interval.value}},
       state_{.now = {}, .random = Prng{entropy, options.self.value, 0}} {}
 
-void UserHost::attach_step(const LightStep* step) {
+void UserHost::attach_step(const InMemoryStep* step) {
   step_ = step;
   calls_in_step_ = 0;
   transcript_.clear();
@@ -51,7 +51,7 @@ void UserHost::report_violation(Violation violation) {
   if (!first_violation_) first_violation_ = std::move(violation);
 }
 
-bool UserHost::admit_host_call() {
+bool UserHost::try_begin_host_call() {
   if (step_ == nullptr || first_violation_) return false;
   if (++calls_in_step_ <= kCallsPerStepMax) return true;
   report_violation(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
@@ -91,7 +91,7 @@ std::optional<u32> UserHost::message_index(std::string_view name) {
 }
 
 void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
-  const auto type_index = admit_host_call() ? message_index(name) : std::nullopt;
+  const auto type_index = try_begin_host_call() ? message_index(name) : std::nullopt;
   if (!type_index) return;
   if (to == settings_.id) {
     const char* const hint =
@@ -115,7 +115,7 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
 
 std::optional<StableStorage::Write> UserHost::make_log_write(
     u64 first, std::span<const protocol::Entry> entries) {
-  if (!admit_host_call()) return std::nullopt;
+  if (!try_begin_host_call()) return std::nullopt;
   const u64 last = step_->storage.last_written().value;
   if (first < 1 || first > last + 1) {
     report_violation(
@@ -137,13 +137,13 @@ std::optional<StableStorage::Write> UserHost::make_log_write(
 }
 
 void UserHost::store_vote(u64 term, u32 vote) {
-  if (!admit_host_call()) return;
+  if (!try_begin_host_call()) return;
   append_to_transcript("store_vote " + std::to_string(term), std::to_string(vote));
   step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
-  if (!admit_host_call()) return 0;
+  if (!try_begin_host_call()) return 0;
   append_to_transcript("write_vote " + std::to_string(term), std::to_string(vote));
   return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }

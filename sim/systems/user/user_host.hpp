@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sim/base/violation.hpp"
-#include "sim/systems/light/light_step.hpp"
+#include "sim/systems/in_memory/in_memory_step.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
@@ -24,7 +24,7 @@ class UserHost final : public protocol::Host {
   UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy);
 
   /// Attaches the current step. While it is null, sends and writes have no effect.
-  void attach_step(const LightStep* step);
+  void attach_step(const InMemoryStep* step);
   void clear_deadline() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
   /// A transcript of the sends and writes since attach_step(), each followed by "; ".
@@ -50,9 +50,9 @@ class UserHost final : public protocol::Host {
 
   // Used by StoreServer to implement stores::Host.
   /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation.
-  [[nodiscard]] bool admit_host_call();
+  [[nodiscard]] bool try_begin_host_call();
   /// REQUIRES: a step is attached.
-  [[nodiscard]] const LightStep& step() const { return *step_; }
+  [[nodiscard]] const InMemoryStep& step() const { return *step_; }
   /// Appends a call to the transcript that answer() returns.
   void append_to_transcript(std::string_view call, std::string_view word,
                             std::string_view bytes = {});
@@ -69,7 +69,7 @@ class UserHost final : public protocol::Host {
   const AnyProtocol* user_code_;
   protocol::Settings settings_;
   State state_;
-  const LightStep* step_ = nullptr;
+  const InMemoryStep* step_ = nullptr;
   u64 calls_in_step_ = 0;  // Host calls made in the current step
   LogIndex first_written_index_;
   Duration longest_timer_;

@@ -27,7 +27,7 @@ const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
 
 }  // namespace
 
-UserInstance::UserInstance(const LightStep& step, u64 entropy, const AnyProtocol& code)
+UserInstance::UserInstance(const InMemoryStep& step, u64 entropy, const AnyProtocol& code)
     : user_code_(&code),
       host_(code, step.options, entropy),
       initial_state_(host_.state()),
@@ -96,7 +96,7 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
   return std::nullopt;
 }
 
-Finding UserInstance::execute_call(UserBinding& binding, const LightStep& step, UserCall& call,
+Finding UserInstance::execute_call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
                                    std::string& printed) {
   const char* const callback_name = name_of_call(call.kind, *user_code_);
   host_.attach_step(&step);
@@ -123,7 +123,7 @@ Finding UserInstance::execute_call(UserBinding& binding, const LightStep& step, 
 }
 
 // The effects of replayed calls are discarded, because the world has already applied them.
-Finding UserInstance::replay_recorded_calls(UserBinding& binding, const LightStep& step) {
+Finding UserInstance::replay_recorded_calls(UserBinding& binding, const InMemoryStep& step) {
   destroy();
   host_.rewind(initial_state_);
   StableStorage storage = *initial_storage_;
@@ -142,7 +142,7 @@ Finding UserInstance::replay_recorded_calls(UserBinding& binding, const LightSte
   return std::nullopt;
 }
 
-Finding UserInstance::call(UserBinding& binding, const LightStep& step, UserCall& call,
+Finding UserInstance::call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
                            std::string& printed) {
   call.node = step.options.self;
   call.now = step.now;

@@ -37,14 +37,15 @@ class UserBinding {
 /// Not movable, because the user's object may keep a reference to its Host.
 class UserInstance {
  public:
-  UserInstance(const LightStep& step, u64 entropy, const AnyProtocol& code);
+  UserInstance(const InMemoryStep& step, u64 entropy, const AnyProtocol& code);
   UserInstance(const UserInstance& other);
   UserInstance& operator=(const UserInstance&) = delete;
   ~UserInstance() { destroy(); }
 
   /// Executes `call` and stores its result there. The caller prefixes violations with "node N".
   /// REQUIRES: the first call is a start, and none follows a violation or destroy().
-  Finding call(UserBinding& binding, const LightStep& step, UserCall& call, std::string& printed);
+  Finding call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
+               std::string& printed);
   /// Inspects the user's object. REQUIRES: the last call succeeded.
   Finding inspect_server(const std::function<Finding(const AnyServer&)>& inspector);
   void destroy();
@@ -55,10 +56,10 @@ class UserInstance {
  private:
   template <class Call>
   Finding run_guarded(const char* callback_name, const Call& call);
-  Finding execute_call(UserBinding& binding, const LightStep& step, UserCall& call,
+  Finding execute_call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
                        std::string& printed);
   Finding dispatch(UserBinding& binding, const UserCall& call);
-  Finding replay_recorded_calls(UserBinding& binding, const LightStep& step);
+  Finding replay_recorded_calls(UserBinding& binding, const InMemoryStep& step);
 
   const AnyProtocol* user_code_;
   UserHost host_;

@@ -12,7 +12,7 @@
 
 namespace snowflk::sim {
 
-void UserNode::start(const LightStep& step, Incarnation /*incarnation*/, u64 entropy) {
+void UserNode::start(const InMemoryStep& step, Incarnation /*incarnation*/, u64 entropy) {
   instance_.emplace(step, entropy, *user_code_);
   last_reported_write_ = 0;
   failure_.reset();
@@ -20,7 +20,7 @@ void UserNode::start(const LightStep& step, Incarnation /*incarnation*/, u64 ent
 }
 
 void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) {
-  LightNode::crash(host, unsynced, triggers);
+  InMemoryNode::crash(host, unsynced, triggers);
   step_progress_counter() = step_progress_counter() + 1;  // The user's destructor may hang.
   if (instance_) instance_->destroy();
   step_progress_counter() = step_progress_counter() + 1;
@@ -34,10 +34,10 @@ bool UserNode::may_restart() const { return fault_model_of(*user_code_).restarts
 void UserNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   calls_.clear();
   captured_output_.clear();
-  LightNode::step(now, input, effects);
+  InMemoryNode::step(now, input, effects);
 }
 
-void UserNode::call(const LightStep& step, UserCall call) {
+void UserNode::call(const InMemoryStep& step, UserCall call) {
   if (failure_) return;
   std::string printed;
   failure_ = instance_->call(*this, step, calls_.emplace_back(std::move(call)), printed);
@@ -48,7 +48,7 @@ void UserNode::inspect(const std::function<Finding(const AnyServer&)>& reader) {
   if (!failure_) failure_ = instance_->inspect_server(reader);
 }
 
-void UserNode::on_frame(const LightStep& step, const node::FrameReceived& input) {
+void UserNode::on_frame(const InMemoryStep& step, const node::FrameReceived& input) {
   const auto message = parse_user_message(input.frame);
   if (!message) {
     return step.emit(node::FrameRejected{.from = input.from, .fault = wire::FrameFault::checksum});
@@ -60,13 +60,13 @@ void UserNode::on_frame(const LightStep& step, const node::FrameReceived& input)
   after_callbacks(step, input.from);
 }
 
-void UserNode::on_deadline(const LightStep& step) {
+void UserNode::on_deadline(const InMemoryStep& step) {
   if (step.now < user_host().state().deadline) return;
   call(step, {.kind = UserCall::Kind::timeout});
   after_callbacks(step, {});
 }
 
-Instant UserNode::finish_step(const LightStep& step) {
+Instant UserNode::finish_step(const InMemoryStep& step) {
   const u64 previously_reported = last_reported_write_;
   while (last_reported_write_ < step.storage.synced_ticket()) {
     call(step, {.kind = UserCall::Kind::written, .number = ++last_reported_write_});

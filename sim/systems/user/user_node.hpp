@@ -1,15 +1,15 @@
 // An in-memory node that runs user-supplied code. It translates simulator inputs into callbacks.
 #pragma once
 
-#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/in_memory/in_memory_node.hpp"
 #include "sim/systems/user/user_instance.hpp"
 
 namespace snowflk::sim {
 
-class UserNode : public LightNode, protected UserBinding {
+class UserNode : public InMemoryNode, protected UserBinding {
  public:
   UserNode(const WorldOptions& world, NodeId id)
-      : LightNode(world, id), user_code_(world.user_code) {}
+      : InMemoryNode(world, id), user_code_(world.user_code) {}
 
   void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
   [[nodiscard]] bool may_restart() const override;
@@ -30,19 +30,19 @@ class UserNode : public LightNode, protected UserBinding {
   [[nodiscard]] std::optional<std::string> describe_message(Bytes frame) const override;
 
  protected:
-  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
-  void on_frame(const LightStep& step, const node::FrameReceived& input) override;
-  void on_deadline(const LightStep& step) override;
+  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_frame(const InMemoryStep& step, const node::FrameReceived& input) override;
+  void on_deadline(const InMemoryStep& step) override;
   /// Calls on_written() for each newly durable write. Returns the next timer deadline.
-  Instant finish_step(const LightStep& step) override;
+  Instant finish_step(const InMemoryStep& step) override;
 
   /// Runs after the callbacks for one input. `from` is the sender if the input was a message.
-  virtual void after_callbacks(const LightStep& /*step*/, NodeId /*from*/) {}
+  virtual void after_callbacks(const InMemoryStep& /*step*/, NodeId /*from*/) {}
   /// Visits the state that the user's object has reported; its internals are opaque.
   virtual void walk_reported_state(state::Visitor& visitor) const = 0;
 
   // call() and inspect() do nothing once the user's code has failed.
-  void call(const LightStep& step, UserCall call);
+  void call(const InMemoryStep& step, UserCall call);
   void inspect(const std::function<Finding(const AnyServer&)>& reader);
 
   [[nodiscard]] const AnyProtocol& code() const { return *user_code_; }

@@ -32,7 +32,7 @@ std::string_view builtin_raft_only_key(const scenario::Step& step) {
 std::string UserSystem::unsupported_step(const scenario::Step& step,
                                          const AnyProtocol* user_code) const {
   const std::string_view key = builtin_raft_only_key(step);
-  if (key.empty()) return LightSystem::unsupported_step(step, user_code);
+  if (key.empty()) return InMemorySystem::unsupported_step(step, user_code);
   return fmt::format("\"{}\" needs snowflk's own Raft, and this program runs {}", key,
                      user_code->name);
 }
@@ -67,7 +67,7 @@ std::optional<std::string> UserSystem::user_code_error(const AnyProtocol& code) 
 }
 
 void UserSystem::restrict_options(WorldOptions& options) const {
-  LightSystem::restrict_options(options);
+  InMemorySystem::restrict_options(options);
   options.network.forged_message_ppm = 0;
   const stores::Survives fault_model = fault_model_of(options);
   if (has_recovery_time_bound(fault_model)) {
@@ -132,7 +132,7 @@ std::string UserSystem::white_box_feature_error(WhiteBoxFeature inspection,
 }
 
 SearchTuning UserSystem::tuning() const {
-  SearchTuning tuning = LightSystem::tuning();
+  SearchTuning tuning = InMemorySystem::tuning();
   tuning.has_option_profiles = tuning.reruns_failures = true;
   tuning.runs_per_determinism_check = 16;
   tuning.records_final_reads = false;

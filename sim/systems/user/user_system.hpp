@@ -2,12 +2,12 @@
 #pragma once
 
 #include "sim/base/user/user_call.hpp"
-#include "sim/systems/light/light_system.hpp"
+#include "sim/systems/in_memory/in_memory_system.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
 
-class UserSystem : public LightSystem {
+class UserSystem : public InMemorySystem {
  public:
   /// An error message if the simulator cannot run `code`.
   [[nodiscard]] virtual std::optional<std::string> user_code_error(const AnyProtocol& code) const;

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/systems/light/registers.hpp"
+#include "sim/systems/in_memory/registers.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -24,7 +24,8 @@ raft::Role raft_role_of_status(const protocol::Status& status) {
 
 }  // namespace
 
-Finding RaftMirror::validate_status(const LightStep& step, const protocol::Status& status) const {
+Finding RaftMirror::validate_status(const InMemoryStep& step,
+                                    const protocol::Status& status) const {
   const auto status_violation = [](const std::string& what) {
     return violation_of("interface", "has a status " + what);
   };
@@ -48,7 +49,8 @@ Finding RaftMirror::validate_status(const LightStep& step, const protocol::Statu
   return std::nullopt;
 }
 
-Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarnation incarnation) {
+Finding RaftMirror::start(const InMemoryStep& step, const AnyServer& server,
+                          Incarnation incarnation) {
   const protocol::Status status = server.status();
   if (Finding finding = validate_status(step, status)) return finding;
   term_ = Term{status.term};
@@ -61,7 +63,7 @@ Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarn
   return finding;
 }
 
-Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeId from,
+Finding RaftMirror::update(const InMemoryStep& step, const AnyServer& server, NodeId from,
                            LogIndex first_written_index) {
   const protocol::Status status = server.status();
   if (Finding finding = validate_status(step, status)) return finding;
@@ -105,7 +107,7 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
   return std::nullopt;
 }
 
-bool RaftMirror::update_role_and_term(const LightStep& step, const protocol::Status& status,
+bool RaftMirror::update_role_and_term(const InMemoryStep& step, const protocol::Status& status,
                                       NodeId from) {
   using raft::Role;
   const RaftView previous_view = view();
@@ -141,7 +143,7 @@ bool RaftMirror::update_role_and_term(const LightStep& step, const protocol::Sta
 // Returns the last index up to which the user's log matches the mirror. A full comparison after
 // each call would be quadratic, so this checks only the last entry, newly written or committed
 // entries, and one older entry chosen round-robin.
-LogIndex RaftMirror::last_unchanged_index(const LightStep& step, const AnyServer& server,
+LogIndex RaftMirror::last_unchanged_index(const InMemoryStep& step, const AnyServer& server,
                                           const protocol::Status& status,
                                           LogIndex first_written_index) {
   const auto entry_differs = [&](u64 index) {
@@ -163,7 +165,7 @@ LogIndex RaftMirror::last_unchanged_index(const LightStep& step, const AnyServer
   return LogIndex{unchanged_index};
 }
 
-Finding RaftMirror::read_entries_up_to(const LightStep& step, const AnyServer& server,
+Finding RaftMirror::read_entries_up_to(const InMemoryStep& step, const AnyServer& server,
                                        LogIndex last) {
   while (log_.last_index() < last) {
     const LogIndex index = log_.last_index().next();

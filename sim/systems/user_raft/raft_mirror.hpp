@@ -4,7 +4,7 @@
 
 #include "sim/base/raft_view.hpp"
 #include "sim/base/step_view.hpp"
-#include "sim/systems/light/light_step.hpp"
+#include "sim/systems/in_memory/in_memory_step.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
@@ -12,10 +12,10 @@ namespace snowflk::sim {
 /// Reports a violation for states that no Raft can have. The caller prefixes it with "node N".
 class RaftMirror {
  public:
-  Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
+  Finding start(const InMemoryStep& step, const AnyServer& server, Incarnation incarnation);
   /// Refreshes the mirror after a callback. `from` is the sender of the handled message, and
   /// `first_written_index` the first log index written; each is 0 if there is none.
-  Finding update(const LightStep& step, const AnyServer& server, NodeId from,
+  Finding update(const InMemoryStep& step, const AnyServer& server, NodeId from,
                  LogIndex first_written_index);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
@@ -25,13 +25,13 @@ class RaftMirror {
   [[nodiscard]] u64 reported_commit() const { return reported_commit_; }
 
  private:
-  [[nodiscard]] Finding validate_status(const LightStep& step,
+  [[nodiscard]] Finding validate_status(const InMemoryStep& step,
                                         const protocol::Status& status) const;
   /// Updates the role, term, vote and leader. Returns true if the node just became leader.
-  bool update_role_and_term(const LightStep& step, const protocol::Status& status, NodeId from);
-  LogIndex last_unchanged_index(const LightStep& step, const AnyServer& server,
+  bool update_role_and_term(const InMemoryStep& step, const protocol::Status& status, NodeId from);
+  LogIndex last_unchanged_index(const InMemoryStep& step, const AnyServer& server,
                                 const protocol::Status& status, LogIndex first_written_index);
-  Finding read_entries_up_to(const LightStep& step, const AnyServer& server, LogIndex last);
+  Finding read_entries_up_to(const InMemoryStep& step, const AnyServer& server, LogIndex last);
 
   raft::Role role_ = raft::Role::follower;
   Term term_;

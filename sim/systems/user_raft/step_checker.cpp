@@ -17,18 +17,18 @@ const StableStorage& storage_of(const World& world, NodeId node) {
 
 template <class Predicate>
 u32 nodes_where(const World& world, const Predicate& predicate) {
-  u32 set = 0;
+  u32 node_mask = 0;
   for (u32 id = 1; id <= world.size(); ++id) {
-    set |= predicate(NodeId{id}) ? node_mask_of(NodeId{id}) : 0;
+    node_mask |= predicate(NodeId{id}) ? node_mask_of(NodeId{id}) : 0;
   }
-  return set;
+  return node_mask;
 }
 
 /// Formats a node set for a violation message: "only 2 of 5 nodes (n1, n4)".
-std::string node_subset_text(const World& world, u32 set) {
+std::string node_subset_text(const World& world, u32 node_mask) {
   std::vector<std::string> names;
   for (const NodeId node : world.nodes()) {
-    if ((set & node_mask_of(node)) != 0) names.push_back('n' + text_of(node));
+    if ((node_mask & node_mask_of(node)) != 0) names.push_back('n' + text_of(node));
   }
   if (names.empty()) return "no node";
   return fmt::format("only {} of {} nodes ({})", names.size(), world.size(),
@@ -42,7 +42,7 @@ u32 nodes_storing_entry(const World& world, LogIndex index, Term term) {
   });
 }
 
-u32 nodes_holding_entry(const World& world, LogIndex index, Term term) {
+u32 nodes_with_entry_in_log(const World& world, LogIndex index, Term term) {
   return nodes_storing_entry(world, index, term) | nodes_where(world, [&](NodeId node) {
            const auto raft = world.host(node).node->view();
            return raft && raft->log->contains(index, term);
@@ -71,8 +71,8 @@ std::vector<Violation> UserRaftStepChecker::observe(const World& world, const St
     log.push_back(view.log->term_at(LogIndex{log.size() + 1}));
   }
   highest_commit_ = std::max(highest_commit_, view.commit);
-  Term& highest = highest_terms_[view.node.value - 1];
-  highest = std::max(highest, view.term);
+  Term& highest_term = highest_terms_[view.node.value - 1];
+  highest_term = std::max(highest_term, view.term);
   add(check_progress(world, view));
   return violations;
 }
@@ -82,7 +82,7 @@ Finding UserRaftStepChecker::check_vote(const World& world, const StepView& view
   if ((candidacy.voters & node_mask_of(view.node)) != 0) return std::nullopt;
   candidacy.voters |= node_mask_of(view.node);
   LogIndex last = view.log->last_index();
-  if (view.voted_for == view.node) candidacy.log_end = Position{view.log->last_term(), last};
+  if (view.voted_for == view.node) candidacy.log_end = LogPosition{view.log->last_term(), last};
   // Skip votes that were not granted in an election: some Rafts record the term's leader as their
   // vote, and a scenario may preload a vote.
   if (view.voted_for == view.node || !candidacy.log_end || candidacy.has_won || view.booted) {
@@ -91,7 +91,7 @@ Finding UserRaftStepChecker::check_vote(const World& world, const StepView& view
   // Compare only the voter's durable entries, since it has not acknowledged the others.
   const StableStorage& storage = storage_of(world, view.node);
   if (storage.last_written() != LogIndex{}) last = std::min(last, storage.durable_index());
-  const Position voter_log_end{view.log->term_at(last), last};
+  const LogPosition voter_log_end{view.log->term_at(last), last};
   view.mark_property_checked("election_restriction");
   if (*candidacy.log_end >= voter_log_end) return std::nullopt;
   const auto& [term, index] = *candidacy.log_end;
@@ -142,18 +142,18 @@ Finding UserRaftStepChecker::check_commit(const World& world, const StepView& vi
   const bool any_node_stores_log = nodes_where(world, [&](NodeId node) {
                                      return storage_of(world, node).last_written() != LogIndex{};
                                    }) != 0;
-  const u32 holders = nodes_holding_entry(world, view.commit, term);
-  const u32 durable_holders =
-      any_node_stores_log ? nodes_storing_entry(world, view.commit, term) : holders;
+  const u32 nodes_with_entry = nodes_with_entry_in_log(world, view.commit, term);
+  const u32 nodes_with_durable_entry =
+      any_node_stores_log ? nodes_storing_entry(world, view.commit, term) : nodes_with_entry;
   view.mark_property_checked("committed_is_stored");
-  if (!world.is_majority(durable_holders)) {
+  if (!world.is_majority(nodes_with_durable_entry)) {
     return make_step_violation(
         view, "committed_is_stored",
         commit_message((any_node_stores_log ? "it is stored on " : "it is in the log of ") +
-                       node_subset_text(world, durable_holders)));
+                       node_subset_text(world, nodes_with_durable_entry)));
   }
   view.mark_property_checked("commit_restriction");
-  if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
+  if (term == view.term || std::cmp_equal(std::popcount(nodes_with_entry), world.size())) {
     return std::nullopt;
   }
   // The commit is also safe if a majority has a later entry from the leader's own term.
@@ -162,11 +162,12 @@ Finding UserRaftStepChecker::check_commit(const World& world, const StepView& vi
          view.log->term_at(own_term_index) != view.term) {
     own_term_index = own_term_index.next();
   }
-  if (world.is_majority(nodes_holding_entry(world, own_term_index, view.term))) return std::nullopt;
+  if (world.is_majority(nodes_with_entry_in_log(world, own_term_index, view.term)))
+    return std::nullopt;
   return make_step_violation(
       view, "commit_restriction",
       commit_message(fmt::format("node {} lacks it, and no majority has an entry of term {}",
-                                 std::countr_one(holders) + 1, view.term.value)));
+                                 std::countr_one(nodes_with_entry) + 1, view.term.value)));
 }
 
 Finding UserRaftStepChecker::check_truncation(const World& world, const StepView& view,
@@ -198,8 +199,8 @@ Finding UserRaftStepChecker::check_progress(const World& world, const StepView& 
     } else if (progress.next_index > last + 1 || match.value > last) {
       problem = fmt::format("its own log ends at {}", last);
     } else if (match != LogIndex{} && highest_terms_[peer.value - 1] <= view.term &&
-               (nodes_holding_entry(world, match, view.log->term_at(match)) & node_mask_of(peer)) ==
-                   0) {
+               (nodes_with_entry_in_log(world, match, view.log->term_at(match)) &
+                node_mask_of(peer)) == 0) {
       problem = "that node lacks " + entry_text(match, view.log->term_at(match));
     } else {
       continue;

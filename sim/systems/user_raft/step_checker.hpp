@@ -19,13 +19,13 @@ class UserRaftStepChecker {
   std::vector<Violation> observe(const World& world, const StepView& view);
 
  private:
-  struct Position {
+  struct LogPosition {
     Term term;
     LogIndex index;
-    friend auto operator<=>(const Position&, const Position&) = default;
+    friend auto operator<=>(const LogPosition&, const LogPosition&) = default;
   };
   struct Candidacy {
-    std::optional<Position> log_end;  // unset until the candidate reports voting for itself
+    std::optional<LogPosition> log_end;  // unset until the candidate reports voting for itself
     u32 voters = 0;
     bool has_won = false;
   };

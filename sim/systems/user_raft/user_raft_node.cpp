@@ -14,21 +14,21 @@ std::unique_ptr<AnyServer> UserRaftNode::start_server(UserHost& host) {
   return code().start(host, stored);
 }
 
-void UserRaftNode::start(const LightStep& step, Incarnation incarnation, u64 entropy) {
+void UserRaftNode::start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) {
   mirror_.emplace();
   UserNode::start(step, incarnation, entropy);
   inspect([&](const AnyServer& server) { return mirror_->start(step, server, incarnation); });
   after_callbacks(step, {});
 }
 
-void UserRaftNode::after_callbacks(const LightStep& step, NodeId from) {
+void UserRaftNode::after_callbacks(const InMemoryStep& step, NodeId from) {
   const auto update = [&](const AnyServer& server) {
     return mirror_->update(step, server, from, user_host().take_first_written_index());
   };
   inspect(std::cref(update));
 }
 
-void UserRaftNode::on_request(const LightStep& step, const node::ClientRequest& request) {
+void UserRaftNode::on_request(const InMemoryStep& step, const node::ClientRequest& request) {
   const auto command = parse_register_call(request.command);
   SNOWFLK_ASSERT(command && command->value);  // The scenario parser refuses other commands.
   propose(step, request, [&] {

@@ -24,9 +24,9 @@ class UserRaftNode final : public UserNode {
   [[nodiscard]] std::optional<std::string> describe_event(const raft::Event& event) const override;
 
  protected:
-  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
-  void on_request(const LightStep& step, const node::ClientRequest& request) override;
-  void after_callbacks(const LightStep& step, NodeId from) override;
+  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_request(const InMemoryStep& step, const node::ClientRequest& request) override;
+  void after_callbacks(const InMemoryStep& step, NodeId from) override;
   void walk_reported_state(state::Visitor& visitor) const override {
     state::walk_member<true>(visitor, "raft", *mirror_);
   }

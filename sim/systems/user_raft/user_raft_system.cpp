@@ -3,7 +3,7 @@
 #include "sim/base/log_uniform.hpp"
 #include "sim/base/properties.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
-#include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/in_memory/raft_convergence.hpp"
 #include "sim/systems/raft/final_writes.hpp"
 #include "sim/systems/user/allowed_faults.hpp"
 #include "sim/systems/user/fault_model.hpp"
@@ -28,7 +28,7 @@ class UserRaftSystem final : public UserSystem {
   }
   [[nodiscard]] bool has_properties(PropertyFamily family) const override {
     using enum PropertyFamily;
-    return family == raft || family == light_raft || family == user_code || family == user_raft;
+    return family == raft || family == in_memory_raft || family == user_code || family == user_raft;
   }
   [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
     return CommandMix::set;
@@ -63,7 +63,7 @@ class UserRaftSystem final : public UserSystem {
       return choose_faulty_minority(world, {disk_full, disk_stalled, deaf});
     }
     // The convergence check must not wait for a node that never restarts.
-    u32 lost_nodes = fault_model.restarts ? 0 : nodes_down(world);
+    u32 lost_nodes = fault_model.restarts ? 0 : down_node_mask(world);
     for (const FaultyNode& crashed : draw_permanent_crashes(world)) {
       lost_nodes |= node_mask_of(crashed.node);
     }
@@ -75,7 +75,7 @@ class UserRaftSystem final : public UserSystem {
     return faulty_nodes;
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
-    return light_raft_converges(run, limit, check_user_raft_serving);
+    return in_memory_raft_converges(run, limit, check_user_raft_serving);
   }
 
   [[nodiscard]] SearchTuning tuning() const override {

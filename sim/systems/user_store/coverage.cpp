@@ -14,12 +14,12 @@ class StoreCoverage final : public Coverage {
                CoverageReport& report) override {
     const StoreObservedState& store = observed_state_of(world.host(record.node));
     const auto hash_of = [](std::string_view name) { return hash64(as_bytes(name), 0); };
-    const auto bit_of = [&](Bytes frame) {
+    const auto message_type_bit = [&](Bytes frame) {
       return u64{1} << (16 + hash_of(frame_name(frame)) % 48);
     };
     report.work += 1;
     u64 effects = 0;
-    for (const node::Send& send : record.effects->sends) effects |= bit_of(send.frame);
+    for (const node::Send& send : record.effects->sends) effects |= message_type_bit(send.frame);
     for (const StoreAction& action :
          record.stepped ? std::span{store.actions} : std::span<const StoreAction>{}) {
       effects |= u64{1} << static_cast<u8>(action.kind);
@@ -30,7 +30,7 @@ class StoreCoverage final : public Coverage {
         record_code_coverage(name + mix64(std::exchange(last_state_hash_, name)));
       }
     }
-    const u64 step = mix64(effects) + mix64(bit_of(record.bytes) + record.what.index());
+    const u64 step = mix64(effects) + mix64(message_type_bit(record.bytes) + record.what.index());
     const u64 previous_step = std::exchange(last_steps_[record.node.value - 1], step);
     reached.add(CoverageMap::state_of(Signal::cluster, step + mix64(previous_step)), report.states);
   }

@@ -35,8 +35,8 @@ class StoreChecks final : public Checks {
     mark_user_properties_checked(view);
     record_finding(rules_.observe(view, observed_state_of(world.host(view.node))));
     const StoreObservedState& observed = observed_state_of(world.host(view.node));
-    if (!observed.contradiction.empty()) warn("second_answer", observed.contradiction);
-    has_restart_ = has_restart_ || observed.starts > 1;
+    if (!observed.conflicting_answers.empty()) warn("second_answer", observed.conflicting_answers);
+    saw_restart_ = saw_restart_ || observed.starts > 1;
     for (const StoreAction& action : observed.actions) {
       uses_disk_ = uses_disk_ || action.kind == StoreAction::Kind::write;
     }
@@ -44,10 +44,10 @@ class StoreChecks final : public Checks {
   void check_history(const World& world, bool /*force_linearizability_search*/) override {
     record_finding(check_store_linearizability(world.history(), checked()));
     const stores::Survives fault_model = fault_model_of(world.options());
-    if (uses_disk_ && !has_restart_ && !fault_model.restarts) {
+    if (uses_disk_ && !saw_restart_ && !fault_model.restarts) {
       warn("no_restarts", kNoRestartsWarning);
     }
-    if (uses_disk_ || !has_restart_ || !fault_model.restarts || fault_model.down != stores::kAll) {
+    if (uses_disk_ || !saw_restart_ || !fault_model.restarts || fault_model.down != stores::kAll) {
       return;
     }
     const auto is_acknowledged = [&](const Operation& operation) {
@@ -63,7 +63,7 @@ class StoreChecks final : public Checks {
  private:
   StoreRules rules_;
   bool uses_disk_ = false;
-  bool has_restart_ = false;
+  bool saw_restart_ = false;
   FaultModelMonitor fault_model_monitor_;
 };
 

@@ -24,7 +24,7 @@ Finding StoreNode::replay_without_side_effects(const std::function<Finding()>& r
   return finding;
 }
 
-void StoreNode::start(const LightStep& step, Incarnation incarnation, u64 entropy) {
+void StoreNode::start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) {
   observed_state_ = {.starts = incarnation.value,
                      .received_request_count = observed_state_.received_request_count};
   UserNode::start(step, incarnation, entropy);
@@ -35,7 +35,7 @@ void StoreNode::step(const node::Now& now, const node::Input& input, node::Effec
   UserNode::step(now, input, effects);
 }
 
-void StoreNode::on_request(const LightStep& step, const node::ClientRequest& request) {
+void StoreNode::on_request(const InMemoryStep& step, const node::ClientRequest& request) {
   call(step,
        {.kind = UserCall::Kind::request,
         .number = observed_state_.add_request(options().self, {request.client, request.request}),
@@ -67,13 +67,15 @@ void StoreNode::jump_clock(Host& host, Duration offset, Schedule& schedule) cons
 void StoreNode::reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTime now) const {
   const auto seed = static_cast<u64>(now.value);
   std::multimap<u64, ScheduledEvent> backlog_by_source;
-  for (const ScheduledEvent& pending : backlog) {
-    const u64 source = pending.kind == EventKind::client_request ? pending.argument : pending.peer;
-    backlog_by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(pending.kind)),
-                              pending);
+  for (const ScheduledEvent& scheduled_event : backlog) {
+    const u64 source = scheduled_event.kind == EventKind::client_request ? scheduled_event.argument
+                                                                         : scheduled_event.peer;
+    backlog_by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(scheduled_event.kind)),
+                              scheduled_event);
   }
   backlog.clear();
-  for (const auto& [sort_key, pending] : backlog_by_source) backlog.push_back(pending);
+  for (const auto& [sort_key, scheduled_event] : backlog_by_source)
+    backlog.push_back(scheduled_event);
 }
 
 void StoreNode::walk_reported_state(state::Visitor& visitor) const {

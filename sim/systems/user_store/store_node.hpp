@@ -35,8 +35,8 @@ class StoreNode final : public UserNode {
   [[nodiscard]] std::optional<std::string> describe_fault(const EventPayload& what) const override;
 
  protected:
-  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
-  void on_request(const LightStep& step, const node::ClientRequest& request) override;
+  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_request(const InMemoryStep& step, const node::ClientRequest& request) override;
   void walk_reported_state(state::Visitor& visitor) const override;
 
   std::unique_ptr<AnyServer> start_server(UserHost& host) override;

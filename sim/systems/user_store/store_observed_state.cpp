@@ -20,14 +20,15 @@ std::optional<stores::Request> parse_store_request(Bytes command) {
                          .expected = std::string{as_text(view->second().value)}};
 }
 
-u64 StoreObservedState::add_request(NodeId self, Registers::Requester requester) {
+u64 StoreObservedState::add_request(NodeId self, RegisterStateMachine::Requester requester) {
   static_assert(kNodesMax < 10);
   const u64 id = ++received_request_count * 10 + self.value;
   pending_requesters[id] = requester;
   return id;
 }
 
-void StoreObservedState::reply(const LightStep& step, u64 request, const stores::Result& result) {
+void StoreObservedState::reply(const InMemoryStep& step, u64 request,
+                               const stores::Result& result) {
   const auto requester = pending_requesters.extract(request);
   if (!requester) return;
   step.writer.reply(step.effects, requester.mapped().client, requester.mapped().request,
@@ -40,9 +41,9 @@ void StoreObservedState::reply(const LightStep& step, u64 request, const stores:
                     });
 }
 
-void StoreObservedState::refuse(const LightStep& step, u64 request, NodeId suggested_node) {
+void StoreObservedState::refuse(const InMemoryStep& step, u64 request, NodeId suggested_node) {
   if (const auto requester = pending_requesters.extract(request)) {
-    Registers::refuse(step, requester.mapped(), not_done_text(suggested_node));
+    RegisterStateMachine::refuse(step, requester.mapped(), not_done_error_text(suggested_node));
   }
 }
 

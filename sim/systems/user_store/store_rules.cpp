@@ -94,8 +94,8 @@ LinearVerdict check_store_history(const History& history) {
     const auto observes_write = [&](OperationId id) {
       return has_observed_write(history, history.operation(id), write);
     };
-    const bool has_room_for_more_operations = verdict.operations.size() < 2 * counterexample.size();
-    if (has_room_for_more_operations && std::ranges::any_of(counterexample, observes_write)) {
+    const bool is_below_operation_limit = verdict.operations.size() < 2 * counterexample.size();
+    if (is_below_operation_limit && std::ranges::any_of(counterexample, observes_write)) {
       verdict.operations.push_back(OperationId{at});
     }
   }

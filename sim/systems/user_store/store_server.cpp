@@ -76,10 +76,11 @@ void StoreServer::on_request(u64 id, std::string_view command) {
   requests_[id] = request;
   std::string late_timers_text;  // Timers can be overdue after a pause or a scripted delay.
   for (const auto& [name, due] : timers_) {
-    const auto ms = (now() - due) / stores::Time{milliseconds(1).value};
-    if (ms > 0) {
-      late_timers_text += fmt::format(
-          "{} {} by {} ms", late_timers_text.empty() ? ", while timers are late:" : ",", name, ms);
+    const auto overdue_ms = (now() - due) / stores::Time{milliseconds(1).value};
+    if (overdue_ms > 0) {
+      late_timers_text +=
+          fmt::format("{} {} by {} ms", late_timers_text.empty() ? ", while timers are late:" : ",",
+                      name, overdue_ms);
     }
   }
   record_action(StoreActionKind::request, std::to_string(id),
@@ -128,10 +129,10 @@ bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
                                 std::string_view value) {
   constexpr std::array kActionNames{"request", "timer",    "message", "written", "write", "remove",
                                     "reply",   "not_done", "agree",   "reached", "show"};
-  const char* const word = kActionNames.at(static_cast<std::size_t>(kind));
+  const char* const action_name = kActionNames.at(static_cast<std::size_t>(kind));
   if (name.size() > kStoreNameBytesMax) {
     host_.report_violation(
-        fmt::format("has a name of more than {} bytes in {}", kStoreNameBytesMax, word));
+        fmt::format("has a name of more than {} bytes in {}", kStoreNameBytesMax, action_name));
   }
   if (host_.answer().size() + value.size() > kOutputBytesPerStepMax) {
     host_.report_violation(
@@ -140,21 +141,21 @@ bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
   if (pending_write_names_.size() > kWritesInFlightMax) {
     host_.report_violation(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
   }
-  if (!host_.admit_host_call()) return false;
-  host_.append_to_transcript(word, name, value);
+  if (!host_.try_begin_host_call()) return false;
+  host_.append_to_transcript(action_name, name, value);
   observed_state_.actions.push_back({kind, std::string{name}, std::string{value}});
   return true;
 }
 
 void StoreServer::send(u32 to, std::string_view name, std::string_view bytes) {
   if (to != host_.settings().id) return host_.send(to, name, bytes);
-  if (host_.admit_host_call() && host_.message_index(name)) {
+  if (host_.try_begin_host_call() && host_.message_index(name)) {
     self_messages_.emplace_back(name, bytes);
   }
 }
 
 void StoreServer::set_timer(std::string_view name, stores::Time delay) {
-  if (!host_.admit_host_call()) return;
+  if (!host_.try_begin_host_call()) return;
   timers_[std::string{name}] =
       now() + std::clamp(delay, stores::Time{}, stores::Time::max() - now());
   host_.track_longest_timer(Duration{delay.count()});
@@ -177,7 +178,7 @@ u64 StoreServer::remove(std::string_view name) {
 }
 
 std::optional<stores::Request> StoreServer::close_request(u64 id, const std::string& answer) {
-  if (!host_.admit_host_call()) return std::nullopt;
+  if (!host_.try_begin_host_call()) return std::nullopt;
   if (id % 10 != host_.settings().id || id < 10 ||
       id / 10 > observed_state_.received_request_count) {
     host_.report_violation(
@@ -189,7 +190,7 @@ std::optional<stores::Request> StoreServer::close_request(u64 id, const std::str
     write_answers_[id] = answer;
   } else if (const auto first = write_answers_.find(id);
              first != write_answers_.end() && first->second != answer) {
-    observed_state_.contradiction = fmt::format(
+    observed_state_.conflicting_answers = fmt::format(
         "node {} answers request {}, a write, with {} and later with {}. The client gets only the "
         "first answer; answer each request once",
         host_.settings().id, id, first->second, printable(answer, kStoreNameBytesMax));
@@ -231,7 +232,7 @@ void StoreServer::agree(std::string_view name, std::string_view value) {
 void StoreServer::reached(std::string_view name) { record_action(StoreActionKind::reached, name); }
 
 void StoreServer::fail(std::string_view text) {
-  if (host_.admit_host_call()) {
+  if (host_.try_begin_host_call()) {
     host_.report_violation(fatal("fails with `" + printable(text, 2 * kStoreNameBytesMax) + '`'));
   }
 }
@@ -240,7 +241,7 @@ void StoreServer::show(std::string_view label, const stores::Fields& fields) {
   if (fields.size() > kStoreFieldsMax) {
     host_.report_violation(fmt::format("shows more than {} fields", kStoreFieldsMax));
   }
-  if (!host_.admit_host_call() ||
+  if (!host_.try_begin_host_call() ||
       (label == observed_state_.label && fields == observed_state_.fields)) {
     return;
   }
@@ -259,7 +260,7 @@ void StoreServer::show(std::string_view label, const stores::Fields& fields) {
 }
 
 void StoreServer::recovering(bool is_recovering) {
-  if (host_.admit_host_call()) observed_state_.reports_recovering = is_recovering;
+  if (host_.try_begin_host_call()) observed_state_.reports_recovering = is_recovering;
 }
 
 }  // namespace snowflk::sim

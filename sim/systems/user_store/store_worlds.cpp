@@ -30,7 +30,7 @@ void apply_few_faults_profile(u32 number, WorldOptions& options) {
   Prng prng = stream_of(number, 0, Stream::hunt);
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   FaultOptions& faults = options.faults;
-  for (const FaultClassSpec& row : kFaultClassSpecs) faults.*row.every = Duration{0};
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) faults.*fault_spec.every = Duration{0};
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
   const bool is_short = prng.chance({1, 2});
   const Duration length = is_short ? log_uniform(prng, milliseconds(1), milliseconds(30))
@@ -43,10 +43,10 @@ void apply_few_faults_profile(u32 number, WorldOptions& options) {
   constexpr std::array kLongFaultClasses{machine_crash, pause,      pause,   partition,
                                          jam,           clock_jump, targeted};
   for (u64 classes_left = 1 + prng.below(2); classes_left > 0; --classes_left) {
-    const FaultClassSpec& row = row_of(
+    const FaultClassSpec& fault_spec = row_of(
         (is_short ? kShortFaultClasses : kLongFaultClasses)[prng.below(kShortFaultClasses.size())]);
-    faults.*row.every =
-        row.target_kind == FaultTarget::each_node ? interval * i64{options.nodes} : interval;
+    faults.*fault_spec.every =
+        fault_spec.target_kind == FaultTarget::each_node ? interval * i64{options.nodes} : interval;
   }
   faults.down_mean = faults.pause_mean = faults.cut_mean = faults.stall_mean = length;
   WorkloadOptions& workload = options.workload;

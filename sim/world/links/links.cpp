@@ -20,25 +20,25 @@ void Links::fork(u64 number) {
   streams_.fork(number);
 }
 
-void Links::hold(NodeId from, const node::Send& sent, EventId cause) {
+void Links::hold(NodeId from, const node::Send& outgoing, EventId cause) {
   holds_.add_held_message(HeldMessage{.number = 0,
                                       .ordinal = 0,
                                       .from = from,
-                                      .to = sent.to,
-                                      .channel = sent.channel,
-                                      .epoch = sent.epoch,
-                                      .kind = std::string{frame_name(sent.frame)},
-                                      .bytes = {sent.frame.begin(), sent.frame.end()},
+                                      .to = outgoing.to,
+                                      .channel = outgoing.channel,
+                                      .epoch = outgoing.epoch,
+                                      .kind = std::string{frame_name(outgoing.frame)},
+                                      .bytes = {outgoing.frame.begin(), outgoing.frame.end()},
                                       .cause = cause});
 }
 
 void Links::intercept(u64 slot) {
   const Message& message = network_.message(slot);
-  node::Send sent;
-  sent.to = message.to;
-  sent.channel = message.channel;
-  sent.frame = message.bytes;
-  hold(message.from, sent, message.cause);
+  node::Send outgoing;
+  outgoing.to = message.to;
+  outgoing.channel = message.channel;
+  outgoing.frame = message.bytes;
+  hold(message.from, outgoing, message.cause);
   network_.mark_datagram_lost(slot);
 }
 
@@ -55,8 +55,8 @@ void Links::deliver_held(u64 held, bool keep_copy, const FrameCorruption& corrup
   if (keep_copy) holds_.hold_again(std::move(message));
 }
 
-u64 Links::cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced) {
-  cuts_.remove(replaced);
+u64 Links::cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced_cut_id) {
+  cuts_.remove(replaced_cut_id);
   const u64 number = cuts_.add(cuts);
   update_link_states(ReleaseOrder::drawn, event_context);
   return number;

@@ -23,7 +23,7 @@ class Links {
 
   // ---- Messages ------------------------------------------------------------------------------
 
-  SendResult send(NodeId from, const node::Send& sent, EventContext event_context);
+  SendResult send(NodeId from, const node::Send& outgoing, EventContext event_context);
   /// The datagram in `slot`, valid until `release()`. Null if the link drops or buffers it.
   Message* handle_arrival(u64 slot) { return network_.handle_arrival(slot); }
   void release(u64 slot) { network_.release(slot); }
@@ -38,9 +38,11 @@ class Links {
   // ---- Cuts ----------------------------------------------------------------------------------
 
   /// Blocks links and returns an id for `remove_cut()`. Atomically removes the partition
-  /// `replaced`.
-  u64 cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced = 0);
-  void cut(const Cut& one, EventContext event_context) { cut({&one, 1}, event_context); }
+  /// `replaced_cut_id`.
+  u64 cut(std::span<const Cut> cuts, EventContext event_context, u64 replaced_cut_id = 0);
+  void cut(const Cut& single_cut, EventContext event_context) {
+    cut({&single_cut, 1}, event_context);
+  }
   /// Blocks links permanently.
   void cut_permanently(const Cut& permanent, EventContext event_context);
   void remove_cut(u64 number, EventContext event_context);
@@ -71,7 +73,7 @@ class Links {
   [[nodiscard]] MessageHolds& holds() { return holds_; }
 
  private:
-  void hold(NodeId from, const node::Send& sent, EventId cause);
+  void hold(NodeId from, const node::Send& outgoing, EventId cause);
   [[nodiscard]] LinkState effective_link_state(NodeId from, NodeId to) const;
   void update_link_states(ReleaseOrder order, EventContext event_context);
 
@@ -86,19 +88,20 @@ class Links {
                 holds_);
 };
 
-inline SendResult Links::send(NodeId from, const node::Send& sent, EventContext event_context) {
-  if (!holds_.empty() && holds_.matches(from, sent.to, sent.frame)) {
-    hold(from, sent, event_context.event);
+inline SendResult Links::send(NodeId from, const node::Send& outgoing, EventContext event_context) {
+  if (!holds_.empty() && holds_.matches(from, outgoing.to, outgoing.frame)) {
+    hold(from, outgoing, event_context.event);
     return SendResult{.fate = SendOutcome::held};
   }
-  if (sent.channel == node::Channel::stream) {
-    return streams_.send(from, sent.to, sent.epoch, sent.frame, event_context.schedule,
+  if (outgoing.channel == node::Channel::stream) {
+    return streams_.send(from, outgoing.to, outgoing.epoch, outgoing.frame, event_context.schedule,
                          event_context.event);
   }
-  if (cuts_.drops_frame(from, sent.to, sent.frame)) {
+  if (cuts_.drops_frame(from, outgoing.to, outgoing.frame)) {
     return SendResult{.fate = SendOutcome::lost, .copies = 0};
   }
-  return network_.send(from, sent.to, sent.frame, event_context.schedule, event_context.event);
+  return network_.send(from, outgoing.to, outgoing.frame, event_context.schedule,
+                       event_context.event);
 }
 
 }  // namespace snowflk::sim

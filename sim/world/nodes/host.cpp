@@ -47,9 +47,10 @@ void Host::set_deadline(Instant next, Schedule& schedule) {
 }
 
 bool Host::keeps_promise(const raft::Raft& raft, Instant at) const {
-  const Instant unskipped{at.value - skipped_promise_time.value};
+  const Instant clock_without_skips{at.value - skipped_promise_time.value};
   return raft.is_promised(at) ||
-         (skipped_promise_end && unskipped < *skipped_promise_end && raft.is_promised(unskipped));
+         (skipped_promise_end && clock_without_skips < *skipped_promise_end &&
+          raft.is_promised(clock_without_skips));
 }
 
 void Host::skip_time(VirtualTime now, Duration span) {
@@ -90,12 +91,12 @@ void Host::cut_clients(bool cut, Schedule& schedule) {
   clients_partitioned = cut || cuts_links(permanent_fault);
   if (clients_partitioned) return;
   // Requests deferred by a pause are older, so queue these behind them to preserve order.
-  const auto is_request = [](const ScheduledEvent& one) {
-    return one.kind == EventKind::client_request;
+  const auto is_request = [](const ScheduledEvent& queued_event) {
+    return queued_event.kind == EventKind::client_request;
   };
   if (std::ranges::any_of(backlog, is_request)) {
-    const auto is_client_input = [&](const ScheduledEvent& one) {
-      return is_request(one) || one.kind == EventKind::disconnect_at_node;
+    const auto is_client_input = [&](const ScheduledEvent& queued_event) {
+      return is_request(queued_event) || queued_event.kind == EventKind::disconnect_at_node;
     };
     std::ranges::copy_if(client_backlog, std::back_inserter(backlog), is_client_input);
     std::erase_if(client_backlog, is_client_input);
@@ -112,12 +113,13 @@ void Host::stall_disk(VirtualTime until, Schedule& schedule) {
   constexpr Duration kPermanentStall = seconds(1'000'000);
   if (permanent_fault == PermanentFault::disk_stalled) until = schedule.now() + kPermanentStall;
   // Disk events that wait for the end of an earlier stall move to the new end.
-  const VirtualTime old = disk.stalled_until();
-  if (old > schedule.now() && until != old) {
-    schedule.shift(until - old, [&](const ScheduledEvent& pending) {
-      const bool is_disk_event =
-          pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done;
-      return is_disk_event && pending.node == id.value && pending.at >= old;
+  const VirtualTime previous_stall_end = disk.stalled_until();
+  if (previous_stall_end > schedule.now() && until != previous_stall_end) {
+    schedule.shift(until - previous_stall_end, [&](const ScheduledEvent& scheduled_event) {
+      const bool is_disk_event = scheduled_event.kind == EventKind::disk_done ||
+                                 scheduled_event.kind == EventKind::read_done;
+      return is_disk_event && scheduled_event.node == id.value &&
+             scheduled_event.at >= previous_stall_end;
     });
   }
   disk.stall_until(until);
@@ -137,9 +139,9 @@ void Host::heal_disk(Schedule& schedule) {
 }
 
 void release_backlog(std::vector<ScheduledEvent>& backlog, Schedule& schedule) {
-  for (ScheduledEvent& pending : backlog) {
-    pending.at = schedule.now();
-    schedule.push_immediate(pending);
+  for (ScheduledEvent& scheduled_event : backlog) {
+    scheduled_event.at = schedule.now();
+    schedule.push_immediate(scheduled_event);
   }
   backlog.clear();
 }

@@ -22,17 +22,17 @@ struct ScheduledCrash {
   std::optional<i64> version = std::nullopt;
 
   [[nodiscard]] u64 packed() const {
-    const u64 upgrade = version ? static_cast<u64>(*version + kVersionShift) : 0;
+    const u64 encoded_version = version ? static_cast<u64>(*version + kVersionShift) : 0;
     return static_cast<u64>(kind) | static_cast<u64>(unsynced) << 8 | u64{!auto_restart} << 16 |
-           u64{in_flight_lane_mask} << 17 | upgrade << 25;
+           u64{in_flight_lane_mask} << 17 | encoded_version << 25;
   }
-  static ScheduledCrash unpacked(u64 word) {
-    ScheduledCrash order{.kind = static_cast<CrashKind>(word & 0xff),
-                         .unsynced = static_cast<Unsynced>(word >> 8 & 0xff),
-                         .auto_restart = (word >> 16 & 1) == 0,
-                         .in_flight_lane_mask = static_cast<u8>(word >> 17)};
-    if (const u64 upgrade = word >> 25; upgrade != 0) {
-      order.version = static_cast<i64>(upgrade) - kVersionShift;
+  static ScheduledCrash unpacked(u64 packed_value) {
+    ScheduledCrash order{.kind = static_cast<CrashKind>(packed_value & 0xff),
+                         .unsynced = static_cast<Unsynced>(packed_value >> 8 & 0xff),
+                         .auto_restart = (packed_value >> 16 & 1) == 0,
+                         .in_flight_lane_mask = static_cast<u8>(packed_value >> 17)};
+    if (const u64 encoded_version = packed_value >> 25; encoded_version != 0) {
+      order.version = static_cast<i64>(encoded_version) - kVersionShift;
     }
     return order;
   }

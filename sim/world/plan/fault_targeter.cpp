@@ -33,12 +33,12 @@ void FaultTargeter::observe_named_trigger(std::string_view name, NodeId node, Vi
 
 // The probability grows quadratically with the time since the trigger last occurred.
 void FaultTargeter::record_trigger(std::size_t trigger, NodeId node, VirtualTime now,
-                                   Duration rare_after) {
+                                   Duration rarity_interval) {
   if (trigger_last_seen_at_.size() <= trigger) trigger_last_seen_at_.resize(trigger + 1);
   const Duration time_since_last =
-      std::min(now - std::exchange(trigger_last_seen_at_[trigger], now), rare_after);
+      std::min(now - std::exchange(trigger_last_seen_at_[trigger], now), rarity_interval);
   if (armed_fault_count_ == 0 || !target_.nobody()) return;
-  const auto rarity_percent = static_cast<u32>(time_since_last.value * 100 / rare_after.value);
+  const auto rarity_percent = static_cast<u32>(time_since_last.value * 100 / rarity_interval.value);
   if (rarity_percent == 0) return;
   if (!chance_ppm(random_, rarity_percent * rarity_percent * 25)) return;  // at most one in four
   armed_fault_count_ -= 1;

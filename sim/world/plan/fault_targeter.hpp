@@ -30,7 +30,7 @@ class FaultTargeter {
   void fork(u64 number) { random_.fork(number); }
 
  private:
-  void record_trigger(std::size_t trigger, NodeId node, VirtualTime now, Duration rare_after);
+  void record_trigger(std::size_t trigger, NodeId node, VirtualTime now, Duration rarity_interval);
 
   Prng random_;
   std::vector<VirtualTime> trigger_last_seen_at_;  // time of the last occurrence, by trigger id

@@ -34,9 +34,9 @@ Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, const System& s
 }
 
 Duration Faults::interval(FaultClass kind) const {
-  const FaultClassSpec& row = row_of(kind);
-  const Duration every = options_.*row.every;
-  switch (row.target_kind) {
+  const FaultClassSpec& fault_spec = row_of(kind);
+  const Duration every = options_.*fault_spec.every;
+  switch (fault_spec.target_kind) {
     case FaultTarget::cluster:
     case FaultTarget::one_node: return every;
     case FaultTarget::each_node:
@@ -55,7 +55,8 @@ void Faults::begin(Schedule& schedule) {
 void Faults::set_chaos(Duration every, Schedule& schedule) {
   schedule.cancel(EventKind::fault);
   is_scripted_ = true;
-  for (const FaultClassSpec& row : kFaultClassSpecs) options_.*row.every = Duration{0};
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs)
+    options_.*fault_spec.every = Duration{0};
   // Four fault classes share the rate equally. Crash and pause intervals are per node.
   options_.partition_every = every * 4;
   options_.process_crash_every = options_.machine_crash_every = options_.pause_every =
@@ -80,22 +81,22 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
   const FaultClass kind = static_cast<FaultClass>(argument);
   ClassStreams& streams = streams_by_class_[argument];
   schedule_next(kind, schedule);
-  const FaultClassSpec& row = row_of(kind);
+  const FaultClassSpec& fault_spec = row_of(kind);
   Fault fault;
   fault.kind = kind;
-  fault.node = draw_target(row.target_kind, streams, leader);
-  if (row.mean_duration != nullptr) {
-    fault.length = geometric(streams.length, options_.*row.mean_duration);
+  fault.node = draw_target(fault_spec.target_kind, streams, leader);
+  if (fault_spec.mean_duration != nullptr) {
+    fault.length = geometric(streams.length, options_.*fault_spec.mean_duration);
   }
   draw_details(streams, leader, fault);
   return fault;
 }
 
-u32 Faults::targeted_weight(const FaultClassSpec& row, NodeId target) const {
-  if (!system_->supports(row.kind)) return 0;
-  if (row.targeted != 0) return row.targeted;
-  if (row.kind == FaultClass::targeted || !enabled(row.kind)) return 0;
-  return row.target_kind != FaultTarget::damaged_node ||
+u32 Faults::targeted_weight(const FaultClassSpec& fault_spec, NodeId target) const {
+  if (!system_->supports(fault_spec.kind)) return 0;
+  if (fault_spec.targeted != 0) return fault_spec.targeted;
+  if (fault_spec.kind == FaultClass::targeted || !enabled(fault_spec.kind)) return 0;
+  return fault_spec.target_kind != FaultTarget::damaged_node ||
                  std::ranges::count(corruptible_nodes_, target) != 0
              ? 1
              : 0;
@@ -108,21 +109,24 @@ Fault Faults::draw_targeted(NodeId triggering_node, NodeId leader) {
       leader.nobody() || leader == triggering_node ? draw_node(streams, {}) : leader;
   const NodeId target = streams.target_prng.chance({1, 3}) ? peer : triggering_node;
   u64 sum = 0;
-  for (const FaultClassSpec& row : kFaultClassSpecs) sum += targeted_weight(row, target);
-  u64 roll = streams.target_prng.below(sum);
-  const FaultClassSpec* row = kFaultClassSpecs.data();
-  for (; roll >= targeted_weight(*row, target); ++row) roll -= targeted_weight(*row, target);
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs)
+    sum += targeted_weight(fault_spec, target);
+  u64 remaining_weight = streams.target_prng.below(sum);
+  const FaultClassSpec* fault_spec = kFaultClassSpecs.data();
+  for (; remaining_weight >= targeted_weight(*fault_spec, target); ++fault_spec)
+    remaining_weight -= targeted_weight(*fault_spec, target);
 
   Fault fault;
-  fault.kind = row->kind;
+  fault.kind = fault_spec->kind;
   fault.is_targeted = true;
-  if (row->target_kind != FaultTarget::cluster) fault.node = target;
-  if (row->mean_duration != nullptr) {
-    fault.length = geometric(streams.length, options_.*row->mean_duration);
+  if (fault_spec->target_kind != FaultTarget::cluster) fault.node = target;
+  if (fault_spec->mean_duration != nullptr) {
+    fault.length = geometric(streams.length, options_.*fault_spec->mean_duration);
   }
-  draw_details(streams, row->kind == FaultClass::forced_leader_change ? leader : target, fault);
-  if (row->kind == FaultClass::partition) fault.side = 1U << (target.value - 1);
-  if (row->kind == FaultClass::reset) fault.node = target;
+  draw_details(streams, fault_spec->kind == FaultClass::forced_leader_change ? leader : target,
+               fault);
+  if (fault_spec->kind == FaultClass::partition) fault.side = 1U << (target.value - 1);
+  if (fault_spec->kind == FaultClass::reset) fault.node = target;
   return fault;
 }
 
@@ -216,8 +220,8 @@ NodeOrder Faults::draw_order(ClassStreams& streams, NodeId first) const {
   NodeOrder order;
   order.count = nodes_;
   for (u32 at = 0; at < nodes_; ++at) order.ids[at] = static_cast<u8>(at + 1);
-  for (u32 left = nodes_; left > 1; --left) {
-    std::swap(order.ids[left - 1], order.ids[streams.target_prng.below(left)]);
+  for (u32 remaining = nodes_; remaining > 1; --remaining) {
+    std::swap(order.ids[remaining - 1], order.ids[streams.target_prng.below(remaining)]);
   }
   if (!first.nobody()) std::swap(order.ids[0], *std::ranges::find(order.ids, first.value));
   return order;
@@ -228,9 +232,9 @@ void Faults::draw_rolling_partition(ClassStreams& streams, Fault& fault) const {
   fault.order = draw_order(streams, {});
   fault.order.count = static_cast<u32>(1 + streams.target_prng.below(nodes_));
   fault.reconnect_order = fault.order;
-  for (u32 left = fault.reconnect_order.count; left > 1; --left) {
-    std::swap(fault.reconnect_order.ids[left - 1],
-              fault.reconnect_order.ids[streams.target_prng.below(left)]);
+  for (u32 remaining = fault.reconnect_order.count; remaining > 1; --remaining) {
+    std::swap(fault.reconnect_order.ids[remaining - 1],
+              fault.reconnect_order.ids[streams.target_prng.below(remaining)]);
   }
   fault.buffers_messages = streams.target_prng.chance({3, 4});
 }

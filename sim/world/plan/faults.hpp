@@ -93,7 +93,7 @@ class Faults {
   /// The cluster-wide mean time between faults of this class, or zero if the class is disabled.
   [[nodiscard]] Duration interval(FaultClass kind) const;
   Fault draw_targeted(NodeId triggering_node, NodeId leader);
-  [[nodiscard]] u32 targeted_weight(const FaultClassSpec& row, NodeId target) const;
+  [[nodiscard]] u32 targeted_weight(const FaultClassSpec& fault_spec, NodeId target) const;
   NodeId draw_node(ClassStreams& streams, NodeId leader) const;
   NodeId draw_target(FaultTarget target_kind, ClassStreams& streams, NodeId leader) const;
   NodeOrder draw_order(ClassStreams& streams, NodeId first) const;

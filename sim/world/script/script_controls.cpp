@@ -10,13 +10,13 @@ std::optional<bitcask::RecordLocation> payload_location(const SimNode& node, Log
   if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
   if (index > node.durable_index()) return std::nullopt;
   if (byte >= raft->log().entry(index).size) return std::nullopt;
-  auto place = node.locate(index);
-  if (place) place->offset += byte;
-  return place;
+  auto location_on_disk = node.locate(index);
+  if (location_on_disk) location_on_disk->offset += byte;
+  return location_on_disk;
 }
 
-bitcask::FileId file_of(const bitcask::RecordLocation& place) {
-  return {bitcask::FileKind::segment, place.segment};
+bitcask::FileId file_of(const bitcask::RecordLocation& location_on_disk) {
+  return {bitcask::FileKind::segment, location_on_disk.segment};
 }
 
 }  // namespace

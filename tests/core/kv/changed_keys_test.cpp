@@ -31,7 +31,8 @@ TEST_CASE("changed keys equal a list in the order of their last changes") {
       model.erase(model.begin());
     }
     List listed;
-    keys.for_each([&](ChangedKeys::Row row) { listed.emplace_back(row.hash, row.last_write); });
+    keys.for_each(
+        [&](ChangedKeys::KeyWrite row) { listed.emplace_back(row.hash, row.last_write); });
     CHECK(listed == model);
   }
 }

@@ -176,7 +176,7 @@ TEST_CASE("requests park a forwarded write again only if another leader could ta
   machine::ReplyWriter{reply}.error(kind_of(error), text_of(error));
   requests.on_forward_reply(rig.context, kOwnerPeer, {.id = 1, .reply = reply});
   const bool retries = error != machine::NodeError::busy;
-  CHECK(requests.parked() == (retries ? 1U : 0U));
+  CHECK(requests.parked_request_count() == (retries ? 1U : 0U));
   CHECK(rig.effects.replies.size() == (retries ? 0U : 1U));
 }
 

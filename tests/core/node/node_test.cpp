@@ -342,7 +342,7 @@ TEST_CASE("a step sends a limited amount of replies, however many are due") {
     cluster.run(milliseconds(30));  // Less than a heartbeat: the node must not wait for one.
     for (const node::RequestId request : asked) CHECK(cluster.reply(request).size() > large.size());
     CHECK(cluster.host(leader).largest_step <
-          kShippedBounds.reply_bytes_per_step_max + 2 * large.size());
+          kProductionBounds.reply_bytes_per_step_max + 2 * large.size());
   }
 }
 

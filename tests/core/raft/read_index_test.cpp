@@ -95,13 +95,13 @@ TEST_CASE("a leader keeps a bounded number of reads for followers") {
   RaftCluster cluster{3};
   cluster.elect(n1);
   cluster.isolate(n2);
-  for (u64 read = 1; read <= kShippedBounds.peer_reads_max + 10; ++read) {
+  for (u64 read = 1; read <= kProductionBounds.peer_reads_max + 10; ++read) {
     cluster.receive(n1, n3, ReadIndex{.term = Term{1}, .read = ReadId{read}});
   }
   cluster.drop_all();
   cluster.time_out(n1);
   cluster.settle();
-  CHECK(cluster.reads(n3).size() == kShippedBounds.peer_reads_max);
+  CHECK(cluster.reads(n3).size() == kProductionBounds.peer_reads_max);
 }
 
 TEST_CASE("a new leader answers no read before it has committed in its own term") {

@@ -11,8 +11,8 @@ TEST_CASE("a hash has a salt of its own, and accepts only its password") {
   const PasswordHash hash = PasswordHash::make("sesame").value();
   CHECK(hash != PasswordHash::make("sesame").value());
   CHECK(PasswordHash::parse(hash.text()) == hash);
-  CHECK(hash.accepts("sesame"));
-  CHECK(!hash.accepts("sesam"));
+  CHECK(hash.matches_password("sesame"));
+  CHECK(!hash.matches_password("sesam"));
   CHECK(!PasswordHash::parse("scrypt:40" + kSesame.substr(9)));
   CHECK(parse_password("\xef\xbb\xbf two words \r\nmore", "file") == std::string{" two words "});
   CHECK(!parse_password("\nsecond", "file"));
@@ -66,7 +66,7 @@ TEST_CASE("a node refuses a certificate that its peers would refuse, and keeps t
 TEST_CASE("a client checks the host in the certificate of a node") {
   const Scratch own;
   const TlsContext context = TlsContext::load(make_test_tls_files(own.path(), 7, 1)).value();
-  const auto accepts = [&](const std::string& host) {
+  const auto matches_password = [&](const std::string& host) {
     TlsSession client{context, {.is_client = true, .host = host}};
     TlsSession server{context, {}};
     TlsSession::Buffer wire;
@@ -76,8 +76,8 @@ TEST_CASE("a client checks the host in the certificate of a node") {
     }
     return client.is_established();
   };
-  for (const char* host : {"localhost", "127.0.0.1", "::1"}) CHECK(accepts(host));
-  for (const char* host : {"node1", "127.0.0.2"}) CHECK(!accepts(host));
+  for (const char* host : {"localhost", "127.0.0.1", "::1"}) CHECK(matches_password(host));
+  for (const char* host : {"node1", "127.0.0.2"}) CHECK(!matches_password(host));
 }
 
 TEST_CASE("half a configuration of TLS or users is refused") {

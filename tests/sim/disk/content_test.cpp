@@ -65,13 +65,14 @@ TEST_CASE_METHOD(Fixture, "A power cut can keep any chosen subset of the unsynce
   write(before, 512, 512, 0);  // unchanged bytes add no crash outcome
   write(before, 1024, 512, 3);
   REQUIRE(before.dirty_sectors() == 3);
-  REQUIRE(before.choices() == 3);  // two sectors, and the length, which was never synced
+  REQUIRE(before.unsynced_change_count() ==
+          3);  // two sectors, and the length, which was never synced
   for (const std::string kept : {"000", "010", "100", "110", "001", "011", "101", "111"}) {
     CAPTURE(kept);
     Content content = before;
     const std::string longer = kept + "x";
     CHECK(content.lose_power(std::string_view{longer}) == "x");
-    CHECK(content.choices() == 0);
+    CHECK(content.unsynced_change_count() == 0);
     if (kept[2] == '0') {
       CHECK(content.size() == 0);
       continue;

@@ -102,7 +102,7 @@ u64 require_legal(const History& history, const KeyLinearization& key) {
                                         : kNoEvent));
   REQUIRE(key.blocked_operation.has_value() ==
           (key.linearizability != Linearizability::linearizable));
-  if (key.blocked_operation && key.is_proven) {
+  if (key.blocked_operation && key.is_proven_longest) {
     REQUIRE(!comes_next(history, *key.blocked_operation, left, model));
   }
   return end;
@@ -121,7 +121,7 @@ TEST_CASE("the longest partial linearization is legal and maximal") {
     for (const KeyLinearization& key : longest_linearizations(history, verdict)) {
       const std::set<OperationId> all(key.operations.begin(), key.operations.end());
       REQUIRE(require_legal(history, key) == furthest_of_all(history, all, Model{}));
-      REQUIRE(key.is_proven);
+      REQUIRE(key.is_proven_longest);
       any_stuck = any_stuck || key.blocked_operation;
     }
     REQUIRE(any_stuck == (verdict.linearizability == Linearizability::not_linearizable));
@@ -155,7 +155,7 @@ TEST_CASE("the partial linearization extends up to a stale read, however old its
   REQUIRE(keys.size() == 1);
   CHECK(keys[0].order.size() == 5000);
   CHECK(keys[0].blocked_operation == first);
-  CHECK(keys[0].is_proven);
+  CHECK(keys[0].is_proven_longest);
 }
 
 TEST_CASE("two different replies never look the same in the HTML report") {

@@ -1,5 +1,5 @@
 // Which writes of a Raft-only node survive a crash.
-#include "sim/systems/light/stable_storage.hpp"
+#include "sim/systems/in_memory/stable_storage.hpp"
 
 #include <set>
 

@@ -15,7 +15,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 /// The number of upgrades.
-u64 upgrades_in(FiredFaults faults) { return faults[fault_counter_index(FaultClass::upgrade)]; }
+u64 upgrades_in(FaultCounts faults) { return faults[fault_counter_index(FaultClass::upgrade)]; }
 
 Scenario scenario_of(const std::string& members) {
   auto scenario = parse(R"({"story": "s", )" + members + "}");

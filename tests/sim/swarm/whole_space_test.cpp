@@ -87,7 +87,7 @@ TEST_CASE("clients draw every command of the machine, with every option") {
       CAPTURE(token);
       CHECK((token.empty() || words.contains(std::string{token})));
     };
-    for (const kv::Argument& argument : kv::arguments_of(spec.synopsis)) {
+    for (const kv::Argument& argument : kv::parse_synopsis(spec.synopsis)) {
       check(argument.token);
       for (const kv::Choice& choice : argument.parts) check(choice.token);
     }

@@ -80,7 +80,7 @@ Exit report_parse_error(const Target& target, CLI::App& root, const CLI::ParseEr
   std::string diagnosis = diagnose_arguments(root, words);
   if (diagnosis.empty()) diagnosis = fmt::format("{} (see --help)", error.what());
   const std::vector<std::string> unused = root.remaining(true);
-  if (unused.size() == 1) diagnosis += stray_file_hint(unused[0]);
+  if (unused.size() == 1) diagnosis += unexpected_argument_hint(unused[0]);
   return fail_with(diagnosis);
 }
 

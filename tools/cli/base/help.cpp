@@ -166,13 +166,13 @@ std::string help_text(const CLI::App& command) {
 
 void add_help_details(const Target& target, CLI::App& root) {
   const auto formatter = std::make_shared<HelpFormatter>();
-  for (std::vector<CLI::App*> pending{&root}; !pending.empty();) {
-    CLI::App& command = *pending.back();
-    pending.pop_back();
+  for (std::vector<CLI::App*> commands_to_visit{&root}; !commands_to_visit.empty();) {
+    CLI::App& command = *commands_to_visit.back();
+    commands_to_visit.pop_back();
     command.formatter(formatter);
     add_command_help_details(target, command);
     for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; })) {
-      pending.push_back(each);
+      commands_to_visit.push_back(each);
     }
   }
 }

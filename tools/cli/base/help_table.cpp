@@ -468,8 +468,10 @@ const CommandHelp* help_of(std::string_view command) {
 }
 
 std::string_view value_name(std::string_view command, std::string_view option) {
-  for (const ValueName& row : kValueNames) {
-    if (row.option == option && (row.command.empty() || row.command == command)) return row.value;
+  for (const ValueName& value_name_entry : kValueNames) {
+    if (value_name_entry.option == option &&
+        (value_name_entry.command.empty() || value_name_entry.command == command))
+      return value_name_entry.value;
   }
   return {};
 }

@@ -42,25 +42,27 @@ WriteCounts count_writes(const sim::LinearProblem& problem, const sim::History& 
 }
 
 void warn_about_early_end(const sim::History& history, std::vector<std::string>& warnings) {
-  u64 since_success = 0;
+  u64 operations_since_success = 0;
   for (const sim::Operation& operation : history.operations()) {
-    since_success = operation.outcome == sim::Outcome::ok ? 0 : since_success + 1;
+    operations_since_success =
+        operation.outcome == sim::Outcome::ok ? 0 : operations_since_success + 1;
   }
-  if (since_success < kHistoryOperationsMin || since_success * 2 < history.operations().size()) {
+  if (operations_since_success < kHistoryOperationsMin ||
+      operations_since_success * 2 < history.operations().size()) {
     return;
   }
   warnings.push_back(
       fmt::format("none of the last {} operations succeeded, so data loss in that period would go "
                   "undetected; let the system recover, then read each key",
-                  since_success));
+                  operations_since_success));
 }
 
 void warn_about_failing_commands(const sim::History& history, std::vector<std::string>& warnings) {
   for (const auto& [kind, counts] : sim::scenario::count_operations(history, sim::kNoEvent)) {
     // Jepsen records a CAS that does not match as failed, and most do not match.
-    const bool is_rare =
+    const bool rarely_succeeds =
         kind == "CAS" ? counts.answered == 0 : counts.answered * 10 < counts.sent_in_faults;
-    if (counts.sent_in_faults < kHistoryOperationsMin || !is_rare) continue;
+    if (counts.sent_in_faults < kHistoryOperationsMin || !rarely_succeeds) continue;
     warnings.push_back(fmt::format(
         "only {} of {} {} operations succeeded; record a history with fewer errors and timeouts",
         counts.answered, counts.sent_in_faults, kind));

@@ -188,8 +188,8 @@ Exit run_check(const CheckArguments& arguments) {
   }
   print_diagnostics(arguments.file, diagnostics);
   if (!arguments.export_format.empty()) {
-    const Exit exported = export_history(*history, arguments);
-    if (exported != Exit::pass) return exported;
+    const Exit export_status = export_history(*history, arguments);
+    if (export_status != Exit::pass) return export_status;
   }
   const sim::LinearVerdict verdict = with_elapsed_status(
       fmt::format("checking linearizability of {} operations", history->operations().size()),

@@ -59,8 +59,8 @@ std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArgu
                     restore_target.identity.node.value, join_ids(restore_target.members))};
   }
   // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
-  const bool has_changed = members_have_changed(source);
-  if ((restore_target.members.size() > 1 || has_changed) &&
+  const bool membership_has_changed = members_have_changed(source);
+  if ((restore_target.members.size() > 1 || membership_has_changed) &&
       restore_target.identity.cluster == source_manifest.identity.cluster) {
     return std::unexpected{fmt::format(
         "a restored cluster needs a --cluster-id other than {}, so that old members cannot join it",
@@ -92,9 +92,9 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   if (!source) return fail_with(source.error());
   std::optional<real::RestoreTarget> restore_target;
   if (arguments.is_restore) {
-    const auto requested = restore_target_of(arguments, *source);
-    if (!requested) return fail_with(requested.error());
-    restore_target = *requested;
+    const auto requested_target = restore_target_of(arguments, *source);
+    if (!requested_target) return fail_with(requested_target.error());
+    restore_target = *requested_target;
   }
   const auto copy_stats = copy_directory(*source, arguments.to, restore_target);
   if (!copy_stats) return fail_with(copy_stats.error());

@@ -160,18 +160,20 @@ Exit ChaosTest::finish() {
       fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(duration_));
   Output out;
   const bool is_violation = verdict.linearizability == sim::Linearizability::not_linearizable;
-  bool written = true;
+  bool files_written = true;
   if (is_violation) {
     out.line(verdict.sentence);
     const auto history = sim::write_history(history_, sim::HistoryFormat::ndjson);
-    written = history && save_file(name + ".ndjson", *history, Backup::always);
-    if (written) out.line(fmt::format("client history: {}.ndjson (input for sim check)", name));
+    files_written = history && save_file(name + ".ndjson", *history, Backup::always);
+    if (files_written)
+      out.line(fmt::format("client history: {}.ndjson (input for sim check)", name));
   }
   const std::string run = recorder_.serialize_for_report(
       "Random faults were injected into real nodes while five clients used them.", repro,
       verdict.sentence);
-  written = save_file(name + ".html", embed_run_in_html(run), Backup::always) && written;
-  if (written) out.line(fmt::format("to look at it: open {}.html", name));
+  files_written =
+      save_file(name + ".html", embed_run_in_html(run), Backup::always) && files_written;
+  if (files_written) out.line(fmt::format("to look at it: open {}.html", name));
   const auto unknown = std::ranges::count_if(history_.operations(), [](const sim::Operation& it) {
     return it.outcome != sim::Outcome::ok && it.outcome != sim::Outcome::failed;
   });
@@ -181,7 +183,7 @@ Exit ChaosTest::finish() {
                        passed ? "pass" : failure_name, seed_, fault_counts_[1], fault_counts_[2],
                        fault_counts_[3], history_.operations().size(), unknown));
   if (is_violation) return out.finish(Exit::linearizability);
-  if (!written) return out.finish(Exit::environment);
+  if (!files_written) return out.finish(Exit::environment);
   return out.finish(passed ? Exit::pass : Exit::unfinished);
 }
 

@@ -98,7 +98,7 @@ void ClusterRecorder::record_sample(const Sample& sample) {
   const bool role_changed = sample.row.standing != state.row.standing;
   if (sample.row.first != 0) {
     state.row = sample.row;
-    if (sample.lease != kLongAgo) {
+    if (sample.lease != kDistantPast) {
       state.row.lease = static_cast<u32>(
           std::min<u64>(microseconds_of(sample.lease) / 1000, sim::page::kAfterEndOfRun));
     }

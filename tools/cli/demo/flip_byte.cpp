@@ -31,7 +31,7 @@ std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
 
 /// Picks a byte from the newest intact batch whose first payload is recorded as committed.
 std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
-  std::optional<FlippedByte> chosen;
+  std::optional<FlippedByte> chosen_byte;
   u64 commit = 0;
   for (const bitcask::SegmentScan& scan : recovery.scans()) {
     for (const bitcask::SegmentRegion& region : scan.regions) {
@@ -42,18 +42,18 @@ std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
     for (const bitcask::SegmentRegion& region : scan.regions) {
       if (!region.has_header() || region.body != bitcask::RegionBody::intact) continue;
       const auto byte = payload_byte_of(scan, region);
-      if (byte && byte->index <= commit) chosen = byte;
+      if (byte && byte->index <= commit) chosen_byte = byte;
     }
   }
-  return chosen;
+  return chosen_byte;
 }
 
 }  // namespace
 
 real::Result<FlippedByte> flip_byte_of_log(const std::string& directory) {
-  auto opened = real::DataDirectory::open(directory);
-  if (!opened) return real::fail(opened.error().message);
-  const bitcask::Recovery recovery = opened->recover();
+  auto data_directory = real::DataDirectory::open(directory);
+  if (!data_directory) return real::fail(data_directory.error().message);
+  const bitcask::Recovery recovery = data_directory->recover();
   if (recovery.step() != bitcask::RecoveryStep::done) {
     return real::fail("its log is already corrupt; restart the node to repair it");
   }

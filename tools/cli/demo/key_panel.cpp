@@ -80,7 +80,7 @@ void KeyPanel::poll_key(const std::stop_token& stop, NodeId id) {
   NodeView view_at_last_read;  // the node's state just before the last read
   u64 seen_request_count = 0;
   bool last_read_succeeded = false;
-  for (Instant next = kLongAgo; !stop.stop_requested(); real::sleep_for(kValuePollInterval)) {
+  for (Instant next = kDistantPast; !stop.stop_requested(); real::sleep_for(kValuePollInterval)) {
     const std::vector<NodeView> nodes = recorder_.nodes();
     const auto node = std::ranges::find(nodes, id, &NodeView::id);
     if (node == nodes.end()) continue;

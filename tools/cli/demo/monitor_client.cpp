@@ -221,7 +221,7 @@ void MonitorClient::report_failover(const NodeView& leader) {
   if (!read_back(failover)) return;
   reported_term_ = leader.term;
   longest_outage_ = {};
-  longest_outage_end_ = kLongAgo;
+  longest_outage_end_ = kDistantPast;
   std::unique_lock lock{mutex_};
   failover.measured_writes = is_load_enabled_;
   probing_ = false;

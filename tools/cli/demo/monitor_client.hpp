@@ -74,9 +74,9 @@ class MonitorClient {
   NodeId connected_node_;           // the node of the current or most recent connection
   u32 last_tried_leader_term_ = 0;  // the latest term whose leader the client has tried
   u32 reported_term_ = 0;
-  Instant next_recorded_at_ = kLongAgo;  // when to next record a request for the web page
-  Duration longest_outage_{};            // longest recent gap between replies
-  Instant longest_outage_end_ = kLongAgo;
+  Instant next_recorded_at_ = kDistantPast;  // when to next record a request for the web page
+  Duration longest_outage_{};                // longest recent gap between replies
+  Instant longest_outage_end_ = kDistantPast;
   WriteTracker tracker_;
 
   std::mutex mutex_;  // guards all members below except the thread

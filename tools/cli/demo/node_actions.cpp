@@ -46,7 +46,7 @@ const std::map<std::string_view, NodeActions::Action>& NodeActions::actions() {
       {"join", {RequiredState::running, &NodeActions::join}},
       {"flip", {RequiredState::down, &NodeActions::corrupt_log_byte}},
       {"transfer", {RequiredState::running, &NodeActions::transfer}},
-      {"remove", {RequiredState::nothing, &NodeActions::remove}},
+      {"remove", {RequiredState::any_state, &NodeActions::remove}},
   };
   return kActions;
 }

@@ -33,7 +33,7 @@ class NodeActions {
 
  private:
   using Handler = void (NodeActions::*)(real::LocalNode&);
-  enum class RequiredState : u8 { nothing, running, down };
+  enum class RequiredState : u8 { any_state, running, down };
   struct Action {
     RequiredState required_state;
     Handler perform;

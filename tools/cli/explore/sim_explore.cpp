@@ -31,8 +31,9 @@ Exit run(const Target& target, ExploreOptions options) {
         "choose how to explore: --exhaustive, --priorities, --crash-points or --forks (see "
         "--help)");
   }
-  if (const std::string why = incompatible_option_error(options); !why.empty()) {
-    return fail_with(why);
+  if (const std::string error_message = incompatible_option_error(options);
+      !error_message.empty()) {
+    return fail_with(error_message);
   }
   if (options.search.save.empty()) options.search.save = default_checkpoint_path(options);
   if (options.strategy == kExhaustiveStrategy) {

@@ -53,22 +53,22 @@ Catalogue bundled_catalogue(const Target& target) {
     return std::ranges::find(kCourse, scenario.stem(), &Lesson::name);
   };
   std::multimap<decltype(lesson_of({})), EmbeddedFile> scenarios_by_lesson;
-  for (const EmbeddedFile& each : bundled_scenarios()) {
-    scenarios_by_lesson.emplace(lesson_of(each), each);
+  for (const EmbeddedFile& bundled_file : bundled_scenarios()) {
+    scenarios_by_lesson.emplace(lesson_of(bundled_file), bundled_file);
   }
 
   Catalogue all;
-  for (const auto& [lesson_position, each] : scenarios_by_lesson) {
-    if (!can_run(target, each)) {
-      all.omitted.push_back(each.stem());
+  for (const auto& [lesson_position, bundled_file] : scenarios_by_lesson) {
+    if (!can_run(target, bundled_file)) {
+      all.omitted.push_back(bundled_file.stem());
       continue;
     }
-    CatalogueEntry listed{
-        .loaded =
-            load_scenario_text(target, std::string{each.stem()}, std::string{each.text}).value(),
-        .topic = std::string{each.folder()},
-        .title = as_title(each.stem())};
-    if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {
+    CatalogueEntry listed{.loaded = load_scenario_text(target, std::string{bundled_file.stem()},
+                                                       std::string{bundled_file.text})
+                                        .value(),
+                          .topic = std::string{bundled_file.folder()},
+                          .title = as_title(bundled_file.stem())};
+    if (const Lesson* lesson = lesson_of(bundled_file); lesson != std::end(kCourse)) {
       listed.title = lesson->title;
       listed.lesson = static_cast<u32>(all.listed.size() + 1);
       listed.thumbnail_spec = lesson->thumbnail_spec;

@@ -39,8 +39,9 @@ OrExit<std::string> preloaded_scenario_text(const Target& target, const PlayArgu
 
 Exit run(const Target& target, const PlayArguments& arguments) {
   if (arguments.page == "-") return fail_with("--page: expected a file, found -");
-  if (const auto why = find_path_conflict({{"--page", arguments.page}}, arguments.scenario)) {
-    return fail_with(*why);
+  if (const auto error_message =
+          find_path_conflict({{"--page", arguments.page}}, arguments.scenario)) {
+    return fail_with(*error_message);
   }
   const auto text = preloaded_scenario_text(target, arguments);
   if (!text) return text.error();

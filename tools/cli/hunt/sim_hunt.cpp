@@ -50,8 +50,9 @@ u64 default_hunt_seed(const HuntArguments& arguments) {
 }
 
 void remove_duplicates(Corpus& worlds) {
-  std::set<std::string> seen;
-  std::erase_if(worlds, [&](const auto& recipe) { return !seen.insert(print(recipe)).second; });
+  std::set<std::string> seen_worlds;
+  std::erase_if(worlds,
+                [&](const auto& recipe) { return !seen_worlds.insert(print(recipe)).second; });
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,

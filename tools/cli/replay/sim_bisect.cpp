@@ -101,8 +101,8 @@ class Bisection {
       const auto run_pair = run_both_sides("");
       if (!run_pair) return std::unexpected(run_pair.error());
       const auto& [a, b] = *run_pair;
-      if (const auto why = incomparable_reason(a.recording, b.recording)) {
-        return std::unexpected(fail_with(*why));
+      if (const auto error_message = incomparable_reason(a.recording, b.recording)) {
+        return std::unexpected(fail_with(*error_message));
       }
       bisect_result.events = events_of(a.recording);
       bisect_result.divergence = find_divergence(a.recording, b.recording, compare_mode_);
@@ -140,8 +140,8 @@ class Bisection {
     if (!a) return std::unexpected(a.error());
     const auto b = read_run_file(b_.file);
     if (!b) return std::unexpected(b.error());
-    if (const auto why = incomparable_reason(a->recording, b->recording)) {
-      return std::unexpected(fail_with(*why));
+    if (const auto error_message = incomparable_reason(a->recording, b->recording)) {
+      return std::unexpected(fail_with(*error_message));
     }
     BisectResult bisect_result;
     bisect_result.events = events_of(a->recording);

@@ -67,8 +67,8 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
 
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
   std::string help;
-  for (const sim::SimModeSpec& row : sim::kSimModeSpecs) {
-    help += fmt::format("{}{}: {}", help.empty() ? "" : "; ", row.name, row.help);
+  for (const sim::SimModeSpec& spec : sim::kSimModeSpecs) {
+    help += fmt::format("{}{}: {}", help.empty() ? "" : "; ", spec.name, spec.help);
   }
   command.add_option("--mode", arguments.mode, help + " [swarm]")
       ->check(
@@ -80,9 +80,9 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
 
 OrExit<LoadedScenario> swarm_scenario_from_options(const Target& target,
                                                    const SwarmArguments& arguments) {
-  const sim::Mode requested = sim::mode_named(arguments.mode);
-  const sim::Mode mode = target.swarm_mode(requested);
-  if (requested != mode && requested != sim::Mode::swarm) {
+  const sim::Mode requested_mode = sim::mode_named(arguments.mode);
+  const sim::Mode mode = target.swarm_mode(requested_mode);
+  if (requested_mode != mode && requested_mode != sim::Mode::swarm) {
     return usage_error("--mode: {} runs only in the mode {}", target.name(), name_of(mode));
   }
   if (!sim::system_of(target.user_code, mode).can_replicate(*target.service)) {
@@ -108,7 +108,7 @@ namespace {
 
 /// Fault, state and outcome coverage, summed over all runs.
 struct SwarmCoverage {
-  sim::scenario::FiredFaults injected_faults{};
+  sim::scenario::FaultCounts injected_faults{};
   sim::StateCounts reached;
   sim::OutcomeCounts outcomes;
   sim::scenario::FaultCoverageCounts fault_coverage;
@@ -129,9 +129,9 @@ void print_seed(const LoadedScenario& loaded, const CompletedRun& run,
   Output& out = driver.out();
   if (!is_brief && !arguments.json && loaded.scenario.swarm) out.line(faults_line(loaded, run));
   // `sim run --seed N --json` prints no summary, so its one object carries the caveats.
-  const bool is_whole_test =
+  const bool is_single_json_result =
       arguments.json && arguments.seeds.empty() && exit_code_for(run) == Exit::pass;
-  const Assessment caveats = is_whole_test ? assess(run.result.evidence) : Assessment{};
+  const Assessment caveats = is_single_json_result ? assess(run.result.evidence) : Assessment{};
   if (caveats.inconclusive.empty() && caveats.warnings.empty()) {
     out.write(result_lines(loaded, run, arguments.json));
   } else {

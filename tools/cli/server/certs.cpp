@@ -70,7 +70,8 @@ real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOp
   for (const std::string& name : options.clients) requests.push_back({.name = "client-" + name});
   for (CertificateRequest& request : requests) {
     request.days = options.days;
-    if (auto checked = request.check(); !checked) return std::unexpected{checked.error()};
+    if (auto check_result = request.check(); !check_result)
+      return std::unexpected{check_result.error()};
   }
   return requests;
 }
@@ -78,8 +79,9 @@ real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOp
 /// Warns if the certificate is corrupt, expired, or signed by another CA.
 void warn_if_unusable(const real::TlsFiles& files) {
   const auto context = real::TlsContext::load(files);
-  const std::string why = context ? context->verification_error() : context.error().text;
-  if (!why.empty()) print_error(fmt::format("warning: {} cannot be used: {}", files.cert, why));
+  const std::string reason = context ? context->verification_error() : context.error().text;
+  if (!reason.empty())
+    print_error(fmt::format("warning: {} cannot be used: {}", files.cert, reason));
 }
 
 /// Issues or renews a certificate, or keeps the existing one. Returns a message that says which.
@@ -94,8 +96,8 @@ real::Result<std::string> ensure_certificate(CertificateRequest request,
         files.cert));
   }
   if (existing && !options.renew) {
-    const auto mismatch_error = [&](const std::string& why) {
-      return real::permanent_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
+    const auto mismatch_error = [&](const std::string& reason) {
+      return real::permanent_failure(fmt::format("{} {}: --renew replaces it", files.cert, reason));
     };
     if (existing->peer != request.peer) {
       return mismatch_error("names " + real::text_of(existing->peer));

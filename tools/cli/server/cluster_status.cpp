@@ -30,7 +30,7 @@ NodeId leader_of(const ClusterView& view) {
   if (const StatusReport* leader = view.leader()) return leader->id("id");
   const NodeId reported_leader = view.most_up_to_date().id("leader");
   const u64 minor = view.of(reported_leader).number("minor");
-  return minor != 0 && minor < wire::Report::kSince ? reported_leader : NodeId{};
+  return minor != 0 && minor < wire::Report::kMinProtocolVersion ? reported_leader : NodeId{};
 }
 
 std::string_view membership_of(const ClusterView& view, NodeId id) {
@@ -199,12 +199,13 @@ std::vector<std::string> cluster_problems(const ClusterView& view) {
     const std::string problem = problem_of_member(view, id);
     if (!problem.empty()) problems.push_back(fmt::format("member {}: {}", id.value, problem));
   }
-  std::set<std::string_view> reported;  // Deduplicates problems that several members report.
+  std::set<std::string_view>
+      reported_problems;  // Deduplicates problems that several members report.
   for (const NodeId id : view.members()) {
     const StatusReport& node = view.of(id);
     for (const std::string_view note : {node.text("membership"), node.text("divergence")}) {
       if (note.empty() || note == node.text("problem")) continue;
-      if (!reported.insert(note).second) continue;
+      if (!reported_problems.insert(note).second) continue;
       problems.push_back(fmt::format("member {} says: {}", id.value, note));
     }
   }

@@ -35,11 +35,11 @@ real::Result<void> fill_join_placeholders(real::Config& config) {
 Exit check_config(const std::string& path) {
   real::Config config;
   real::Secrets secrets;
-  auto checked = real::read_config_file(config, path);
-  if (checked && config.join.is_set()) checked = fill_join_placeholders(config);
-  if (checked) checked = real::finalize_config(config);
-  if (checked) checked = secrets.read(config);
-  if (!checked) return fail_with(checked.error().text);
+  auto check_result = real::read_config_file(config, path);
+  if (check_result && config.join.is_set()) check_result = fill_join_placeholders(config);
+  if (check_result) check_result = real::finalize_config(config);
+  if (check_result) check_result = secrets.read(config);
+  if (!check_result) return fail_with(check_result.error().text);
   const real::ExposedPorts exposed_ports{.clients = may_be_exposed(config.listen_clients),
                                          .peers = may_be_exposed(config.listen_peers),
                                          .metrics = may_be_exposed(config.listen_metrics)};

@@ -68,6 +68,6 @@ GuardedMap::~GuardedMap() {
   ::munmap(bytes_.data(), bytes_.size());
 }
 
-bool GuardedMap::is_lost() { return map_guard().lost; }
+bool GuardedMap::is_detached_from_file() { return map_guard().lost; }
 
 }  // namespace snowflk::host::cli

@@ -22,7 +22,7 @@ class GuardedMap {
 
   [[nodiscard]] MutableBytes bytes() const { return bytes_; }
   /// Whether writes no longer reach the file.
-  [[nodiscard]] static bool is_lost();
+  [[nodiscard]] static bool is_detached_from_file();
 
  private:
   explicit GuardedMap(MutableBytes bytes);

@@ -99,7 +99,7 @@ JournalFile::JournalFile(std::string path, u64 bytes, const node::Options& optio
 JournalFile::~JournalFile() { close(); }
 
 real::Result<void> JournalFile::open() {
-  if (auto checked = check_existing_journal(path_); !checked) return checked;
+  if (auto check_result = check_existing_journal(path_); !check_result) return check_result;
   if (auto created = create_file(first_header_record_.size()); !created) return created;
   append_record(first_header_record_);
   return {};
@@ -117,8 +117,9 @@ real::Result<void> JournalFile::create_file(u64 first) {
     return real::fail_errno("empty the journal " + new_path);
   }
   const u64 size = std::max(target_bytes_, first * 2 + target_bytes_ / 2);
-  const int reserved = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
-  if (reserved != 0) return real::fail_errno("reserve space for the journal " + path_, reserved);
+  const int fallocate_error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
+  if (fallocate_error != 0)
+    return real::fail_errno("reserve space for the journal " + path_, fallocate_error);
   map_ = GuardedMap::make(file_.get(), size);
   if (!map_) return real::fail_errno("map the journal " + path_);
   effects_digest_ = {};
@@ -152,7 +153,8 @@ real::Result<void> JournalFile::rotate(const node::Node& node) {
   if (auto created = create_file(header_record_.size() + state.size()); !created) return created;
   append_record(header_record_);
   append_record(state);
-  if (GuardedMap::is_lost()) return std::unexpected{unwritable_journal(path_ + ".new")};
+  if (GuardedMap::is_detached_from_file())
+    return std::unexpected{unwritable_journal(path_ + ".new")};
   if (!truncated) {
     if (auto archive_result = rename_journal(path_, path_ + ".old"); !archive_result) {
       return archive_result;
@@ -193,8 +195,8 @@ void JournalFile::close() {
   file_.reset();
 }
 
-void JournalFile::stop_recording(std::string_view why) {
-  real::log(real::LogLevel::warn, "journal recording stopped: {}", why);
+void JournalFile::stop_recording(std::string_view reason) {
+  real::log(real::LogLevel::warn, "journal recording stopped: {}", reason);
   close();
 }
 
@@ -202,7 +204,7 @@ void JournalFile::before(const node::Node& node, const node::Now& now, const nod
   if (!map_) return;
   const bool in_recovery = node.is_recovering();
   if (is_paused_ && in_recovery) return;
-  const bool lost = GuardedMap::is_lost();
+  const bool lost = GuardedMap::is_detached_from_file();
   if (lost && !was_truncated()) return stop_recording(unwritable_journal(path_).text);
   record_.clear();
   journal::append_input_record(journal::short_digest(effects_digest_), now, input, record_);

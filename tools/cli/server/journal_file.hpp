@@ -40,7 +40,7 @@ class JournalFile final : public real::StepObserver {
   real::Result<void> rename_into_place();
   void append_record(Bytes payload);
   void close();
-  void stop_recording(std::string_view why);
+  void stop_recording(std::string_view reason);
   [[nodiscard]] bool fits(u64 payload) const;
   [[nodiscard]] bool was_truncated() const;
 

@@ -47,9 +47,10 @@ Exit exclude_from_upgrade(const MemberOptions& options) {
   const auto answer = client->call(words);
   if (!answer && answer.error().permanent) return report_failure(answer.error());
   if (!answer || (answer->is_error() && answer->text.starts_with("TIMEOUT"))) {
-    const std::string& why = answer ? answer->text : answer.error().text;
-    return report_error(Exit::environment,
-                        "it is unknown whether the members were excluded from the upgrade: " + why);
+    const std::string& error_message = answer ? answer->text : answer.error().text;
+    return report_error(
+        Exit::environment,
+        "it is unknown whether the members were excluded from the upgrade: " + error_message);
   }
   if (answer->is_error()) {
     return fail_with("no member was excluded from the upgrade: " + answer->text);
@@ -114,7 +115,7 @@ Exit remove_members(const MemberOptions& options) {
 Exit change_member_address(const MemberOptions& options) {
   const auto address_change = real::parse_addresses({options.members.front()}, options.address);
   if (!address_change) return fail_with("ADDRESS: " + address_change.error().text);
-  if (!address_change->address.can_be_dialled()) {
+  if (!address_change->address.is_dialable()) {
     return fail_with("ADDRESS: the other members cannot connect to " +
                      real::text_of(address_change->address));
   }

@@ -31,12 +31,13 @@ Exit execute_plan(real::AdminClient& client, Duration timeout, const real::Plann
 }
 
 Exit await_member(real::AdminClient& client, Duration timeout, NodeId id, const std::string& done) {
-  u64 committed = 0;
+  u64 target_commit_index = 0;
   Instant caught_up_at = kNever;
   const auto plan = [&](const ClusterView& view, const real::StatusReport& leader,
                         u64) -> PlanStep {
-    if (committed == 0) committed = leader.number("commit");
-    if (auto wait = real::wait_for_member(id, committed, view, leader)) return *std::move(wait);
+    if (target_commit_index == 0) target_commit_index = leader.number("commit");
+    if (auto wait = real::wait_for_member(id, target_commit_index, view, leader))
+      return *std::move(wait);
     const std::vector<std::string> problems = cluster_problems(view);
     if (problems.empty()) return {StepKind::done, done};
     // Give the other members a moment to learn of the leader. Report problems that outlast this.

@@ -192,7 +192,7 @@ Exit serve(const Target& target, const ServeOptions& options) {
 }
 
 /// The value placeholder for --help. String settings get theirs from tools/cli/base/help_table.cpp.
-std::string value_name_of(const real::Slot& slot) {
+std::string value_name_of(const real::SettingValueRef& slot) {
   return std::visit(
       Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },
                  [](real::Address*) { return "HOST:PORT"; }, [](std::string*) { return ""; },

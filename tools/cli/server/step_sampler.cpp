@@ -128,8 +128,8 @@ bool StepSampler::should_sample_state() {
   }
   if (budget_ == 0) return false;
   budget_ -= 1;
-  int queued = 0;
-  return ::ioctl(socket_, SIOCOUTQ, &queued) == 0 && queued < kStateQueueBytes;
+  int queued_bytes = 0;
+  return ::ioctl(socket_, SIOCOUTQ, &queued_bytes) == 0 && queued_bytes < kStateQueueBytes;
 }
 
 void StepSampler::after_step(const node::Node& node, const node::Effects& effects) {
@@ -138,7 +138,7 @@ void StepSampler::after_step(const node::Node& node, const node::Effects& effect
   const bool had_effect = !effects.events.empty();
   sim::page::Event event{.weight = description.text.empty() ? EventImportance::routine
                                                             : EventImportance::notable};
-  if (!frame_.from.nobody() && !sim::page::is_housekeeping(frame_.frame)) {
+  if (!frame_.from.nobody() && !sim::page::is_background_message(frame_.frame)) {
     sim::page::Event arrival{
         .peer = static_cast<u8>(frame_.from.value),
         .weight = had_effect ? EventImportance::notable : EventImportance::quiet};

@@ -35,7 +35,7 @@ struct Sample {
 
   Instant at;
   Instant election_deadline = kNever;
-  Instant lease = kLongAgo;  // when the leader lease expires
+  Instant lease = kDistantPast;  // when the leader lease expires
   sim::page::NodeDisplayState row;
   u8 node = 0;
   // Copied from sim::page::Event.
@@ -76,7 +76,7 @@ class StepSampler final : public real::StepObserver {
   /// The earliest time of the next sample, keyed by peer, message type, response type, whether it
   /// carries entries, and whether the response had an effect.
   std::map<std::tuple<u8, u8, sim::page::Answer, bool, bool>, Instant> next_frame_at_;
-  Instant budget_resets_at_ = kLongAgo;
+  Instant budget_resets_at_ = kDistantPast;
   u32 budget_ = 0;  // state-only samples left in the current interval
   Sample last_sample_;
 };

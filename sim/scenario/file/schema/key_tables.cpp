@@ -59,10 +59,10 @@ std::string key_description(const Key& key) {
 /// Describes a verb's required and optional arguments. Returns "" if `verb` is not a verb.
 std::string describe_verb_arguments(std::string_view verb) {
   std::string text;
-  for (const VerbRow& row : verb_rows()) {
-    if (row.key.name != verb) continue;
+  for (const VerbSpec& spec : verb_specs()) {
+    if (spec.key.name != verb) continue;
     for (const auto& [label, keys] :
-         {std::pair{"needs", row.needs}, {"may have", row.optional_keys}}) {
+         {std::pair{"needs", spec.needs}, {"may have", spec.optional_keys}}) {
       if (keys.begin() == keys.end()) continue;
       text += fmt::format(". It {} `{}`", label, fmt::join(keys, "`, `"));
     }

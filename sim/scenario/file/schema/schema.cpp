@@ -59,16 +59,16 @@ Json needs(std::string_view key) { return Json{{"required", Json::array({key})}}
 /// A step has at least one key and at most one verb, and only the arguments that its verb takes.
 void add_step_constraints(Json& step) {
   Json verbs = Json::array();
-  for (const VerbRow& row : verb_rows()) verbs.push_back(needs(row.key.name));
+  for (const VerbSpec& spec : verb_specs()) verbs.push_back(needs(spec.key.name));
   Json alternatives = verbs;
   alternatives.push_back(Json{{"not", Json{{"anyOf", verbs}}}});
   step["minProperties"] = 1;
   step["oneOf"] = std::move(alternatives);
   for (const StepKey& key : argument_keys()) {
     Json allowed_verbs = Json::array();
-    for (const VerbRow& row : verb_rows()) {
-      if (row.needs.has(key.name) || row.optional_keys.has(key.name)) {
-        allowed_verbs.push_back(needs(row.key.name));
+    for (const VerbSpec& spec : verb_specs()) {
+      if (spec.needs.has(key.name) || spec.optional_keys.has(key.name)) {
+        allowed_verbs.push_back(needs(spec.key.name));
       }
     }
     step["dependentSchemas"][std::string{key.name}] = Json{{"anyOf", std::move(allowed_verbs)}};

@@ -83,7 +83,7 @@ class FullChecks final : public CoreRaftChecks {
 
   BoundedSteps bounded_steps_;
   LeadershipTransferChecker leadership_transfer_checker_;
-  LeaderHasSpace leader_has_space_;
+  FullLeaderStepsDownChecker full_leader_checker_;
   GracefulShutdownChecker graceful_shutdown_checker_;
   SnapshotRules snapshot_rules_;
   RetentionLimits retention_limits_;
@@ -94,7 +94,7 @@ class FullChecks final : public CoreRaftChecks {
   MonotonicTimestamps monotonic_timestamps_;
   NoFalseAlarms no_false_alarms_;
   NoFalseRemoval no_false_removal_;
-  Leases leases_;
+  LeaseChecker leases_;
   ReferenceModelChecker reference_model_checker_;
   LogEndRecorded log_end_recorded_;
   ProbeSampler probe_sampler_;
@@ -110,7 +110,7 @@ void FullChecks::check_step(const World& /*world*/, const StepView& view) {
     record_finding(check_only_voters_campaign(view));
   }
   check_leadership(view);
-  record_finding(leader_has_space_.observe(view));
+  record_finding(full_leader_checker_.observe(view));
   record_finding(pre_vote_rules_.observe(view));
   record_finding(graceful_shutdown_checker_.observe(view));
   record_finding(snapshot_rules_.observe(view));
@@ -294,7 +294,7 @@ void FullChecks::check_replies(const World& world, const SessionlessRun& session
 
 bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
   if (divergence_is_unrepairable(world)) return true;
-  if (found && clocks_explain(world, *found)) return true;
+  if (found && clock_faults_explain(world, *found)) return true;
   if (!found || found->property != "convergence") return false;
   // A new cluster needs all its initial members, so it need not converge if one is lost too early.
   const auto initial_hosts =

@@ -22,17 +22,17 @@ namespace {
 
 /// Waits for the cluster to adopt the newest state machine version. Members announce their versions
 /// over streams, which may take a while to reconnect.
-bool await_type_switch(RunState& run, VirtualTime limit) {
+bool await_version_switch(RunState& run, VirtualTime limit) {
   const World& world = run.world;
   if (world.options().safety_only || participant_count(world) != world.member_ids().size()) {
     return true;
   }
   if (world.options().type->newest_version() > 1) run.checks->checked().note("type_switch");
-  if (!missing_type_switch(world)) return true;
-  while (missing_type_switch(world) && world.now() < limit) {
+  if (!check_version_switch(world)) return true;
+  while (check_version_switch(world) && world.now() < limit) {
     if (!run.run_for(world.options().node.heartbeat_interval)) return false;
   }
-  run.violation = missing_type_switch(world);
+  run.violation = check_version_switch(world);
   return !run.violation && await_quiescence(run, limit);
 }
 
@@ -81,7 +81,7 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
   if (!majority_is_possible(run.world)) {
     return finish_without_majority(run);
   }
-  if (!await_type_switch(run, limit) || !check_writes_accepted(run, limit)) return false;
+  if (!await_version_switch(run, limit) || !check_writes_accepted(run, limit)) return false;
   if (!majority_is_possible(run.world)) return finish_without_majority(run);
   if (run.world.options().workload.clients > 0) {
     if (!final_reads(run, limit)) return false;

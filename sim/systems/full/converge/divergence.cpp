@@ -28,13 +28,13 @@ bool any_needs_snapshot(const World& world, NodeId leader) {
 /// Selects the diverged nodes to stop, always leaving a majority running.
 std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
   // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
-  const bool may_be_outvoted = world.members().holds_for_majority(
+  const bool leader_may_be_outvoted = world.members().holds_for_majority(
       [&](NodeId node) { return node != leader && !needs_snapshot(world, node, leader); });
   std::vector<NodeId> diverged_nodes;
   for (const NodeId node : world.member_ids()) {
     const bool has_corrupted_key = canary_key_state(world.host(node)) != CanaryKeyState::right;
     if (has_minority_state(world, node) &&
-        ((node == leader && may_be_outvoted) || has_corrupted_key)) {
+        ((node == leader && leader_may_be_outvoted) || has_corrupted_key)) {
       diverged_nodes.push_back(node);
     }
   }

@@ -67,7 +67,7 @@ bool canary_presence_matches_majority(const World& world, NodeId node) {
   return has_key(node) && world.members().holds_for_majority(has_key);
 }
 
-class FullRules final : public ConvergenceRules {
+class FullConvergenceRules final : public ConvergenceRules {
  public:
   [[nodiscard]] bool refuses(const World& world, NodeId node) const override {
     return sim::refuses(world, node);
@@ -150,7 +150,7 @@ class FullRules final : public ConvergenceRules {
 }  // namespace
 
 const ConvergenceRules& full_convergence_rules() {
-  static const FullRules kRules;
+  static const FullConvergenceRules kRules;
   return kRules;
 }
 

@@ -21,7 +21,7 @@ bool starts_with_new_directory(const World& world, NodeId node) {
 
 }  // namespace
 
-bool upgrade_abandoned_members(RunState& run) {
+bool upgrade_outdated_members(RunState& run) {
   if (!run.world.healing().may_have_outdated_members()) return true;
   i64 target_version = -kVersionOffsetMax;
   for (const NodeId id : run.world.nodes()) {

@@ -8,7 +8,7 @@ namespace snowflk::sim::scenario {
 
 /// Upgrades outdated members if the cluster may have moved to a newer version without them
 /// (RAFT.GIVEUP).
-bool upgrade_abandoned_members(RunState& run);
+bool upgrade_outdated_members(RunState& run);
 /// Stops the nodes that run an older version of a user-defined state machine. They are restarted
 /// when the faults are healed.
 bool stop_outdated_state_machines(RunState& run);

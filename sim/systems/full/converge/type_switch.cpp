@@ -8,15 +8,16 @@
 
 namespace snowflk::sim {
 
-Finding missing_type_switch(const World& world) {
-  const u32 newest = world.options().type->newest_version();
+Finding check_version_switch(const World& world) {
+  const u32 newest_version_number = world.options().type->newest_version();
   const NodeId leader = world.leader();
-  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kSince) return {};
+  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kMinProtocolVersion)
+    return {};
   const u32 active_version = full_node(world, leader).replica().machine().type_version();
-  if (active_version == newest) return {};
-  std::string message =
-      fmt::format("all members have version {} of {}, but the cluster stays in version {}", newest,
-                  kv::service_of(world.options().type).name(), active_version);
+  if (active_version == newest_version_number) return {};
+  std::string message = fmt::format(
+      "all members have version {} of {}, but the cluster stays in version {}",
+      newest_version_number, kv::service_of(world.options().type).name(), active_version);
   for (const NodeId member : world.member_ids()) {
     const std::string& failure = full_node(world, member).type_versions().failure();
     if (failure.empty()) continue;

@@ -9,6 +9,6 @@ namespace snowflk::sim {
 class World;
 
 /// REQUIRES: the faults are healed, the cluster is quiescent, and all members participate.
-Finding missing_type_switch(const World& world);
+Finding check_version_switch(const World& world);
 
 }  // namespace snowflk::sim

@@ -22,7 +22,7 @@ std::optional<SectorFaultInjected> make_snapshot_page_stale(Host& node_host, Prn
 
 bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
   const u64 lane = world.faults().target_stream(fault.kind).below(bitcask::kLaneCount + 1);
-  Disk& disk = target_of(world, fault, record).disk;
+  Disk& disk = target_host_of(world, fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world.now() + fault.length);
   } else {  // Healing cannot cancel a read stall, so end it with the fault phase.
@@ -49,7 +49,7 @@ bool inject_io_error(World& world, const Fault& fault, StepRecord& /*record*/) {
 }
 
 bool fill_disk(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (node_host.disk_full) return false;
   node_host.set_disk_full(true);
   record.what = DiskFilled{};
@@ -58,21 +58,21 @@ bool fill_disk(World& world, const Fault& fault, StepRecord& record) {
 }
 
 void free_disk_space(World& world, const Fault& fault, StepRecord& record) {
-  target_of(world, fault, record).set_disk_full(false);
+  target_host_of(world, fault, record).set_disk_full(false);
   record.what = DiskFilled{.over = true};
 }
 
 bool flip_bit(World& world, const Fault& fault, StepRecord& record) {
-  const auto flipped = target_of(world, fault, record)
-                           .disk.rot(world.faults().corruption_stream(),
-                                     world.faults().options().bit_rot_skips_metadata);
-  if (flipped) record.what = *flipped;
-  return flipped.has_value();
+  const auto flipped_bit = target_host_of(world, fault, record)
+                               .disk.rot(world.faults().corruption_stream(),
+                                         world.faults().options().bit_rot_skips_metadata);
+  if (flipped_bit) record.what = *flipped_bit;
+  return flipped_bit.has_value();
 }
 
 template <SectorFaultKind kKind>
 bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   Prng& prng = world.faults().target_stream(fault.kind);
   const FaultOptions& options = world.faults().options();
   const auto injected_fault = [&] {
@@ -100,7 +100,7 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
 
 // Cuts the power first, so that the file is not open when it disappears.
 bool lose_file(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (node_host.disk.used_bytes() == 0) return false;
   if (node_host.running) {
     record.what = NodeCrashed{.kind = CrashKind::machine};
@@ -108,14 +108,14 @@ bool lose_file(World& world, const Fault& fault, StepRecord& record) {
   }
   Prng& prng = world.faults().target_stream(fault.kind);
   const bool targets_id_files = chance_ppm(prng, world.faults().options().lost_ids_ppm);
-  const auto lost = targets_id_files ? node_host.disk.lose_directory_id_file(prng)
-                                     : node_host.disk.lose_file(prng);
-  if (lost) record.what = *lost;
-  return lost || record.stopped;
+  const auto lost_file_event = targets_id_files ? node_host.disk.lose_directory_id_file(prng)
+                                                : node_host.disk.lose_file(prng);
+  if (lost_file_event) record.what = *lost_file_event;
+  return lost_file_event || record.stopped;
 }
 
 bool damage_range(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (!node_host.running || !node_host.has_started) return false;
   record.what = NodeCrashed{.kind = CrashKind::machine};
   crash_and_restart(world, node_host, CrashKind::machine, record);

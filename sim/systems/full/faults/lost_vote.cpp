@@ -24,8 +24,8 @@ bool arm_lost_vote_trigger(World& world, const Fault& fault, StepRecord& /*recor
 
 void schedule_vote_corruption(World& world, NodeId node) {
   Faults& faults = world.faults();
-  const bool unreadable = chance_ppm(faults.target_stream(FaultClass::lost_vote),
-                                     faults.options().lost_vote_unreadable_ppm);
+  const bool makes_unreadable = chance_ppm(faults.target_stream(FaultClass::lost_vote),
+                                           faults.options().lost_vote_unreadable_ppm);
   const bool loses_file =
       chance_ppm(faults.target_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
   for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
@@ -33,7 +33,7 @@ void schedule_vote_corruption(World& world, NodeId node) {
     vote_copy_fault.kind = FaultClass::lost_vote;
     vote_copy_fault.node = node;
     vote_copy_fault.part = copy;
-    vote_copy_fault.nth = unreadable ? kUnreadable : kBitFlipped;
+    vote_copy_fault.nth = makes_unreadable ? kUnreadable : kBitFlipped;
     if (loses_file && copy + 1 == bitcask::kMetaFiles) vote_copy_fault.nth = kFileLost;
     world.ongoing().add({.fault = vote_copy_fault, .next_phase_duration = Duration{0}}, Duration{0},
                         world.event_context());

@@ -11,9 +11,9 @@ namespace {
 constexpr Duration kOperatorTimeout = seconds(3);
 
 /// Builds a RAFT.CHANGE command and tracks the resulting set of voters.
-class ChangeBuilder {
+class MembershipChangeBuilder {
  public:
-  ChangeBuilder(const World& world, const raft::Configuration& members) : world_(world) {
+  MembershipChangeBuilder(const World& world, const raft::Configuration& members) : world_(world) {
     for (const raft::Member& member : members.members()) {
       if (member.is_voter) voters_.push_back(member.id);
     }
@@ -41,7 +41,7 @@ class ChangeBuilder {
 };
 
 void add_random_nodes(const World& world, const raft::Configuration& members, Prng& prng,
-                      ChangeBuilder& change) {
+                      MembershipChangeBuilder& change) {
   for (u32 id = members.highest().value + 1; id <= world.size(); ++id) {
     if (!is_ready_to_join(world, NodeId{id}) || !prng.chance({change.is_empty() ? 4U : 2U, 6})) {
       break;
@@ -52,7 +52,7 @@ void add_random_nodes(const World& world, const raft::Configuration& members, Pr
 
 /// Removes `first` and random other members, occasionally most of the cluster.
 void remove_random_members(NodeId first, const raft::Configuration& members, Prng& prng,
-                           ChangeBuilder& change) {
+                           MembershipChangeBuilder& change) {
   change.add_step("remove", first);
   const Ratio removal_probability = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
   for (const NodeId other : members.ids()) {
@@ -77,7 +77,7 @@ void Operator::change_members(NodeId preferred_node) {
   const bool uses_preferred_node = members.has(preferred_node) || prng.chance({1, 8});
   const NodeId member =
       uses_preferred_node ? preferred_node : world_.membership().after(preferred_node);
-  ChangeBuilder change{world_, members};
+  MembershipChangeBuilder change{world_, members};
   const bool was_within_fault_model = change.is_within_fault_model();
   for (const raft::Member& learner : members.members()) {
     if (!learner.is_voter && prng.chance({2, 3})) change.add_step("promote", learner.id);

@@ -43,7 +43,7 @@ bool may_start_on_version(const World& world, const Host& node_host, i64 version
 
 // One node of a rolling upgrade or downgrade: it restarts with another version.
 bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (!node_host.running) return false;
   // Old versions store no directory ids. If their first boot is interrupted, a newer version would
   // mistake the directory for a new one.
@@ -51,10 +51,10 @@ bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
       node_host.node->phase() != node::Phase::running) {
     return false;
   }
-  const i64 versions = i64{world.faults().options().upgrade_ahead_max} + 1;
+  const i64 version_count = i64{world.faults().options().upgrade_ahead_max} + 1;
   // A scenario may have set a version outside this range. Then any version in it is a change.
-  const bool is_in_range = node_host.version >= 0 && node_host.version < versions;
-  const i64 version = is_in_range ? (node_host.version + fault.nth) % versions : fault.nth - 1;
+  const bool is_in_range = node_host.version >= 0 && node_host.version < version_count;
+  const i64 version = is_in_range ? (node_host.version + fault.nth) % version_count : fault.nth - 1;
   if (!may_start_on_version(world, node_host, version)) return false;
   // With membership changes, a subset of the nodes may form the cluster and adopt a version.
   if (members_may_change(world.options())) {
@@ -78,7 +78,7 @@ bool all_follow_one_leader(const World& world) {
 }
 
 bool stop_node(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (!node_host.running || node_host.paused) return false;
   if (world.faults().options().stop_one_by_one && !all_follow_one_leader(world)) return false;
   node_host.auto_restart = true;
@@ -95,7 +95,7 @@ void schedule_member_replace(World& world, const Fault& fault) {
 
 // Kills the node and wipes its disk. It restarts with an empty data directory.
 bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (!node_host.has_started || node_host.disk.used_bytes() == 0) return false;
   const bool was_running = node_host.running;
   record.stopped = was_running;
@@ -132,8 +132,8 @@ bool replace_member(World& world, const OngoingFault& ongoing_fault, u64 /*place
 
 // Runs `member replace` for the wrong member or with a mistyped directory id.
 bool issue_wrong_replace(World& world, const Fault& fault, StepRecord& /*record*/) {
-  const bool mistyped = world.faults().target_stream(fault.kind).chance({1, 2});
-  const u64 directory = directory_of(world, fault.node) + (mistyped ? 1 : 0);
+  const bool is_mistyped = world.faults().target_stream(fault.kind).chance({1, 2});
+  const u64 directory = directory_of(world, fault.node) + (is_mistyped ? 1 : 0);
   const Host& node_host = world.host(fault.node);
   // For a node that really lost its data, the command might not be a mistake.
   if (node_host.wiped || node_host.rolled_back) return false;
@@ -145,7 +145,7 @@ bool issue_wrong_replace(World& world, const Fault& fault, StepRecord& /*record*
 
 // Performs the next step of a rollback: copy the directory, restore the copy, or readmit the node.
 bool advance_rollback(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (waits_for_replacement(world, node_host.id)) {
     request_member_replace(world, ScriptControls{world}, node_host.id,
                            directory_of(world, node_host.id));
@@ -168,7 +168,7 @@ bool advance_rollback(World& world, const Fault& fault, StepRecord& record) {
 
 bool inject_divergence(World& world, const Fault& fault, StepRecord& record) {
   constexpr Duration kTimeout = seconds(3);
-  Host& node_host = target_of(world, fault, record);
+  Host& node_host = target_host_of(world, fault, record);
   if (!node_host.running || kv::service_of(world.options().type).type() != nullptr) return false;
   if (canary_key_state(node_host) == CanaryKeyState::absent && !any_node_has_diverged(world)) {
     ScriptControls{world}.propose(node_host.id, kCanaryWriteCommand, kTimeout);

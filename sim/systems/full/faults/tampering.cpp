@@ -48,10 +48,10 @@ bool would_detect_rollback(const World& world, const Host& node_host) {
 }
 
 CanaryKeyState canary_key_state(const Host& node_host) {
-  const bitcask::KeyLookup found =
+  const bitcask::KeyLookup lookup =
       full_node(node_host).replica().records().find(as_bytes(kCanaryKey));
-  if (found.where == bitcask::KeyLookup::Where::absent) return CanaryKeyState::absent;
-  const bitcask::RecordLocation& record_location = found.location;
+  if (lookup.where == bitcask::KeyLookup::Where::absent) return CanaryKeyState::absent;
+  const bitcask::RecordLocation& record_location = lookup.location;
   std::array<std::byte, kCanaryRecordBytes> bytes{};
   node_host.disk.peek(bitcask::data_file(record_location.segment), record_location.offset, bytes);
   const auto record = bitcask::decode_record(

@@ -17,8 +17,8 @@ void misconfigure_members(node::Options& options) {
 }
 
 /// Randomizes a node's settings within the world's limits, which the checkers' bounds rely on.
-void vary_settings(Prng prng, u32 ppm, node::Options& options) {
-  const auto vary_time = [&](Duration& time, Duration low, Duration high) {
+void randomize_node_settings(Prng prng, u32 ppm, node::Options& options) {
+  const auto maybe_randomize_duration = [&](Duration& time, Duration low, Duration high) {
     if (chance_ppm(prng, ppm)) time = prng.between(low, high);
   };
   const auto maybe_reduce_size = [&](u64& size, u64 minimum) {
@@ -27,11 +27,11 @@ void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   Duration& timeout_min = options.election_timeout_min;
   Duration& timeout_max = options.election_timeout_max;
   const Duration third_of_range = (timeout_max - timeout_min) / 3;
-  vary_time(timeout_min, timeout_min, timeout_min + third_of_range);
-  vary_time(timeout_max, timeout_max - third_of_range, timeout_max);
+  maybe_randomize_duration(timeout_min, timeout_min, timeout_min + third_of_range);
+  maybe_randomize_duration(timeout_max, timeout_max - third_of_range, timeout_max);
   for (Duration* time : {&options.heartbeat_interval, &options.park_timeout,
                          &options.request_timeout, &options.scrub_interval}) {
-    vary_time(*time, *time - *time / 4, *time);
+    maybe_randomize_duration(*time, *time - *time / 4, *time);
   }
   maybe_reduce_size(options.segment_bytes, bitcask::kSegmentBytesMin);
   maybe_reduce_size(options.batch_bytes_max, 1);
@@ -47,9 +47,10 @@ void vary_settings(Prng prng, u32 ppm, node::Options& options) {
 
 node::Options options_for_next_boot(Host& node_host, const LifecycleContext& world) {
   node::Options options = node_options(world.options, node_host.id);
-  vary_settings(stream_of(world.options.seed, u64{node_host.starts} << 8 | node_host.id.value,
-                          Stream::settings),
-                world.options.node.randomized_settings_ppm, options);
+  randomize_node_settings(
+      stream_of(world.options.seed, u64{node_host.starts} << 8 | node_host.id.value,
+                Stream::settings),
+      world.options.node.randomized_settings_ppm, options);
   // Once a node has been part of the cluster, an empty directory means data loss.
   options.bootstrap = !node_host.has_started || node_host.starts_with_bootstrap;
   // After a membership change, the operator starts a wiped node in join mode.
@@ -92,7 +93,7 @@ void FullNode::boot(Host& node_host, const LifecycleContext& world, BootBuffers&
     SNOWFLK_ASSERT(parsed.has_value());
     listed_file.file = *parsed;
   }
-  boot_buffers.ids = read_ids(node_host, node_host.disk, world.options);
+  boot_buffers.ids = read_or_assign_directory_ids(node_host, node_host.disk, world.options);
   if (has_damaged_directory_ids(node_host.disk) &&
       !bitcask::decode_directory_ids(boot_buffers.ids)) {
     node_host.lost_directory_id = true;
@@ -118,8 +119,8 @@ bool has_damaged_directory_ids(const Disk& disk) {
   return is_damaged(0) && is_damaged(1);
 }
 
-std::vector<std::byte> read_ids(const Host& node_host, const Disk& disk,
-                                const WorldOptions& world) {
+std::vector<std::byte> read_or_assign_directory_ids(const Host& node_host, const Disk& disk,
+                                                    const WorldOptions& world) {
   std::vector<std::byte> ids = stored_directory_ids(disk);
   if (bitcask::decode_directory_ids(ids) || node_host.wiped || world.node.introductions) return ids;
   if (node_host.id.value > initial_member_count(world)) return ids;

@@ -14,6 +14,7 @@ bool has_damaged_directory_ids(const Disk& disk);
 
 /// Like stored_directory_ids(), but falls back to the ids that the simulator pre-assigns to the
 /// initial members, until the node has written a valid id file.
-std::vector<std::byte> read_ids(const Host& node_host, const Disk& disk, const WorldOptions& world);
+std::vector<std::byte> read_or_assign_directory_ids(const Host& node_host, const Disk& disk,
+                                                    const WorldOptions& world);
 
 }  // namespace snowflk::sim

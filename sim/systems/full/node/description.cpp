@@ -12,13 +12,13 @@ NodeActivity activity_of(const node::Node& node) {
 }
 
 std::string printable_value(const node::Node& node, const Disk& disk,
-                            const bitcask::KeyLookup& found) {
-  if (found.where == bitcask::KeyLookup::Where::memory) {
-    return quote_if_needed(as_text(found.value));
+                            const bitcask::KeyLookup& lookup) {
+  if (lookup.where == bitcask::KeyLookup::Where::memory) {
+    return quote_if_needed(as_text(lookup.value));
   }
-  if (found.location == bitcask::kCorruptValueLocation) return "(damaged)";
-  std::vector<std::byte> bytes = disk.bytes_at(found.location);
-  const auto record = node.store().check_record(found.location, bytes);
+  if (lookup.location == bitcask::kCorruptValueLocation) return "(damaged)";
+  std::vector<std::byte> bytes = disk.bytes_at(lookup.location);
+  const auto record = node.store().check_record(lookup.location, bytes);
   return record ? quote_if_needed(as_text(record->value)) : "(not readable)";
 }
 
@@ -65,8 +65,8 @@ std::vector<PrintableKey> FullNode::keys(const Disk& disk, u32 max_keys) const {
   if (raft() == nullptr || user_state_machine() != nullptr) return printable_keys;
   const bitcask::Records& records = node_.replica().records();
   if (records.size() > max_keys) return printable_keys;
-  records.for_each([&](Bytes name, const bitcask::KeyLookup& found) {
-    printable_keys.push_back({quote_if_needed(as_text(name)), printable_value(node_, disk, found),
+  records.for_each([&](Bytes name, const bitcask::KeyLookup& lookup) {
+    printable_keys.push_back({quote_if_needed(as_text(name)), printable_value(node_, disk, lookup),
                               records.expiries().of(name).value});
   });
   std::ranges::sort(printable_keys, {}, &PrintableKey::name);
@@ -75,13 +75,13 @@ std::vector<PrintableKey> FullNode::keys(const Disk& disk, u32 max_keys) const {
 
 std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
                                                              std::string_view key) const {
-  const bitcask::KeyLookup found = node_.replica().records().find(as_bytes(key));
-  if (found.where == bitcask::KeyLookup::Where::absent) return std::optional<std::string>{};
-  if (found.where == bitcask::KeyLookup::Where::memory) return std::string{as_text(found.value)};
-  const bitcask::RecordLocation& record_position = found.location;
-  std::vector<std::byte> bytes = disk.bytes_at(record_position);
+  const bitcask::KeyLookup lookup = node_.replica().records().find(as_bytes(key));
+  if (lookup.where == bitcask::KeyLookup::Where::absent) return std::optional<std::string>{};
+  if (lookup.where == bitcask::KeyLookup::Where::memory) return std::string{as_text(lookup.value)};
+  const bitcask::RecordLocation& value_location = lookup.location;
+  std::vector<std::byte> bytes = disk.bytes_at(value_location);
   const auto record = bitcask::decode_record(
-      bytes, bitcask::location_mask(record_position.segment, record_position.offset));
+      bytes, bitcask::location_mask(value_location.segment, value_location.offset));
   if (!record || as_text(record->key) != key) return std::nullopt;
   return std::string{as_text(record->value)};
 }
@@ -91,10 +91,10 @@ std::vector<std::byte> FullNode::command_at(const Disk& disk, LogIndex index) co
   const bitcask::Store& store = node_.store();
   if (const auto payload = store.payload(index)) return {payload->begin(), payload->end()};
   const u32 size = raft()->log().entry(index).size;
-  bitcask::RecordLocation record_position = store.record_location(index, 0, size);
-  record_position.length = size;  // RecordLocation rounds lengths up.
-  std::vector<std::byte> bytes = disk.bytes_at(record_position);
-  bitcask::mask_payload(bytes, record_position.segment, record_position.offset);
+  bitcask::RecordLocation value_location = store.record_location(index, 0, size);
+  value_location.length = size;  // RecordLocation rounds lengths up.
+  std::vector<std::byte> bytes = disk.bytes_at(value_location);
+  bitcask::mask_payload(bytes, value_location.segment, value_location.offset);
   return bytes;
 }
 

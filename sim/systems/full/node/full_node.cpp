@@ -13,8 +13,8 @@ void FullNode::on_events(World& /*world*/, Host& host, std::span<const node::Eve
   for (const node::Event& event : events) {
     // A node that awaits admission with an old log will start in a term that it never received in
     // a message. Mark it as having lost its state, so that the checkers treat it as a new node.
-    const bool waits = get_event_if<node::AwaitingAdmission>(event) != nullptr;
-    if (waits && node_.directories().had_log_before_directory_id()) {
+    const bool awaits_admission = get_event_if<node::AwaitingAdmission>(event) != nullptr;
+    if (awaits_admission && node_.directories().had_log_before_directory_id()) {
       host.lost_state_before_rejoin = true;
     }
     if (get_event_if<node::Started>(event) != nullptr) host.on_started();
@@ -28,7 +28,8 @@ void FullNode::after_step(World& world, const node::Effects& /*effects*/) {
 void FullNode::complete_view(StepView& view) const {
   view.state = &node_;
   if (!view.deadline_still_due || view.raft == nullptr) return;
-  // Progress indicator for SpinningNode: each retry of a merge on a full disk uses a file number.
+  // Progress indicator for SpinningNodeChecker: each retry of a merge on a full disk uses a file
+  // number.
   view.task = node_.store().next_number();
   // With small per-step limits, a snapshot or merge needs many steps to scan all keys.
   const bitcask::Keydir& keydir = node_.replica().records().keydir();
@@ -41,7 +42,7 @@ bool FullNode::accepts_frame(NodeId from, Bytes frame) const {
   // Since protocol version 5, a peer must send its directory id before any other frame.
   const u16 minor = std::min(wire::frame_protocol_version(frame).value_or(0), options().version);
   const bool requires_directory_handshake =
-      options().always_sends_handshake && minor >= wire::Directories::kSince;
+      options().always_sends_handshake && minor >= wire::Directories::kMinProtocolVersion;
   if (requires_directory_handshake && node_.directories().announced_id_of(from) == 0) return false;
   return !ignores(from);
 }

@@ -106,8 +106,9 @@ EventPayload event_payload_of(const node::Input& input) {
 }
 
 /// Records the delivery of a reply to a client.
-bool on_recorded_reply(const World& world, const ScheduledEvent& pending, StepRecord& record) {
-  const OperationId operation{static_cast<u32>(pending.argument)};
+bool on_recorded_reply(const World& world, const ScheduledEvent& scheduled_event,
+                       StepRecord& record) {
+  const OperationId operation{static_cast<u32>(scheduled_event.argument)};
   const Operation& completed_op = world.clients().history().operation(operation);
   record.node = {};
   record.what = Returned{.client = static_cast<u32>(completed_op.process),
@@ -122,7 +123,7 @@ class JournalReplay {
   /// recorded state is corrupt.
   bool begin(World& world, std::shared_ptr<const journal::ParsedJournal> journal);
   /// Implements Replay::step.
-  bool operator()(World& world, const ScheduledEvent& pending, StepRecord& record);
+  bool operator()(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 
  private:
   void schedule_step(World& world, u64 number) const;
@@ -192,17 +193,18 @@ void JournalReplay::schedule_step(World& world, u64 number) const {
                                        .kind = EventKind::recorded});
 }
 
-bool JournalReplay::operator()(World& world, const ScheduledEvent& pending, StepRecord& record) {
+bool JournalReplay::operator()(World& world, const ScheduledEvent& scheduled_event,
+                               StepRecord& record) {
   node::Effects& effects = world.buffers().effects;
-  if (pending.node == 0) return on_recorded_reply(world, pending, record);
-  const journal::JournalInput step = journal_->step(pending.argument, files_);
+  if (scheduled_event.node == 0) return on_recorded_reply(world, scheduled_event, record);
+  const journal::JournalInput step = journal_->step(scheduled_event.argument, files_);
   Host& node_host = world.host(record.node);
   if (node_host.node->phase() == node::Phase::stopped) return false;
   if (step.before != journal::short_digest(effects_digest_)) {
     world.report(violation_of(
         "journal",
         fmt::format("at or before input {}, the effects of node {} differ from the recorded ones",
-                    pending.argument, node_host.id.value)));
+                    scheduled_event.argument, node_host.id.value)));
   }
   record.what = event_payload_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {
@@ -241,7 +243,7 @@ bool JournalReplay::operator()(World& world, const ScheduledEvent& pending, Step
                                                    .argument = returned->operation.value,
                                                    .kind = EventKind::recorded});
   }
-  schedule_step(world, pending.argument + 1);
+  schedule_step(world, scheduled_event.argument + 1);
   return true;
 }
 

@@ -8,8 +8,8 @@
 namespace snowflk::sim::state {
 
 std::string dump_replicated_state(const node::Node& node) {
-  std::string list;
-  Visitor visitor{list};
+  std::string dump_text;
+  Visitor visitor{dump_text};
   const auto dump_field = [&](std::string_view name, const auto& part) {
     walk_member<true>(visitor, name, part);
   };
@@ -38,14 +38,14 @@ std::string dump_replicated_state(const node::Node& node) {
   }
   dump_field("replaced_at", node.directories().as_of());
   if (node.directories().as_of() != LogIndex{}) {
-    dump_field("directories", node.directories().table().rows);
+    dump_field("directories", node.directories().table().known_directories);
   }
-  return list;
+  return dump_text;
 }
 
 std::string dump_persistent_state(const node::Node& node) {
-  std::string list;
-  Visitor visitor{list};
+  std::string dump_text;
+  Visitor visitor{dump_text};
   const auto dump_field = [&](std::string_view name, const auto& part) {
     walk_member<true>(visitor, name, part);
   };
@@ -57,13 +57,13 @@ std::string dump_persistent_state(const node::Node& node) {
   }
   dump_field("format", node.store().format());
   dump_field("needed_version", node.versions().needed());
-  dump_field("directories", node.directories().table().rows);
+  dump_field("directories", node.directories().table().known_directories);
   dump_field("members", node.members());
   dump_field("promise", node.directories().promise());
   dump_field("lost_votes", node.directories().lost_votes_up_to_term());
   dump_field("is_in_doubt", node.comparison().is_state_suspect());
   dump_field("doubt", node.directories().suspect_slice_midpoint());
-  return list;
+  return dump_text;
 }
 
 Sizes sizes_of(const node::Node& node) {

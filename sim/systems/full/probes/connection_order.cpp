@@ -21,7 +21,7 @@ i64 last_number(std::string_view reply) {
 }
 
 /// Returns true if another client's flush command may still take effect and reset the counter.
-bool may_flush(const History& history) {
+bool flush_may_be_pending(const History& history) {
   return std::ranges::any_of(history.operations(), [&](const Operation& operation) {
     for (u32 at = 0; operation.outcome != Outcome::ok && at < operation.word_count; ++at) {
       if (kv::equals_ignore_case(as_bytes(history.word(operation, at).substr(0, 5)), "flush")) {
@@ -53,11 +53,11 @@ class CountingConnection {
                operation.outcome == Outcome::ok ? history.reply(operation) : "");
       in_flight_.pop_front();
     }
-    if (in_flight_.empty() && pipeline_.empty()) write_pipeline();
+    if (in_flight_.empty() && pipeline_.empty()) build_next_pipeline();
     for (; !pipeline_.empty(); pipeline_.pop_front()) {
       const kv::CommandSpec& spec = *kv::command_table().find(as_bytes(pipeline_.front()[0]));
       const std::string_view last_command = in_flight_.empty() ? "" : in_flight_.back().first;
-      if (!last_command.empty() && !multi_.should_queue(spec) &&
+      if (!last_command.empty() && !transaction_.should_queue(spec) &&
           !kv::can_pipeline(last_command, last_command != "exec", spec)) {
         return;
       }
@@ -68,7 +68,7 @@ class CountingConnection {
  private:
   using Words = std::vector<std::string>;
 
-  void write_pipeline() {
+  void build_next_pipeline() {
     if (std::exchange(sent_watch_, false) && last_read_value_) {
       attempted_value_ = *last_read_value_ + 1;
       pipeline_ = {{"multi"},
@@ -79,7 +79,7 @@ class CountingConnection {
       return;
     }
     sent_watch_ = true;
-    multi_ = {};
+    transaction_ = {};
     exec_words_ = {"snowflk.exec"};
     pipeline_ = {{"watch", kProbeCounterKey}, {"get", kProbeCounterKey}};
   }
@@ -88,20 +88,20 @@ class CountingConnection {
     std::vector<Bytes> args;
     for (const std::string& word : words) args.push_back(as_bytes(word));
     std::vector<std::byte> command;
-    if (multi_.should_queue(spec)) {
-      const bool is_valid = multi_.queue(args).has_value();
+    if (transaction_.should_queue(spec)) {
+      const bool is_valid = transaction_.queue(args).has_value();
       SNOWFLK_ASSERT(is_valid);
       exec_words_.push_back(std::to_string(words.size()));
       exec_words_.insert(exec_words_.end(), words.begin(), words.end());
     } else if (spec.name == "multi") {
-      multi_.is_open = true;
+      transaction_.is_open = true;
     } else if (spec.name == "watch") {
-      const bool is_valid = multi_.watch(std::span{args}.subspan(1), command).has_value();
+      const bool is_valid = transaction_.watch(std::span{args}.subspan(1), command).has_value();
       SNOWFLK_ASSERT(is_valid);
       send(spec, {"snowflk.watch", words[1]}, command);
     } else if (spec.name == "exec") {
-      multi_.encoder.finish(kv::Op::exec, command);
-      if (std::exchange(multi_, {}).watch_failed) return;
+      transaction_.encoder.finish(kv::Op::exec, command);
+      if (std::exchange(transaction_, {}).watch_failed) return;
       shared_.possible_commits += 1;
       send(spec, exec_words_, command);
     } else if (spec.name == "wait") {
@@ -133,7 +133,7 @@ class CountingConnection {
     if (name == "watch") {
       const std::vector<i64> tokens =
           reply.starts_with("*1") ? std::vector{last_number(reply)} : std::vector<i64>{};
-      if (!multi_.record_watch_tokens(tokens)) return;
+      if (!transaction_.record_watch_tokens(tokens)) return;
       exec_words_.insert(exec_words_.end(),
                          {"3", "UNCHANGED", kProbeCounterKey, std::to_string(tokens[0])});
     } else if (name == "get") {
@@ -165,25 +165,26 @@ class CountingConnection {
     const raft::Raft* raft = world.is_up(node_) ? world.host(node_).node->raft() : nullptr;
     if (raft == nullptr || raft->configuration_index() != LogIndex{}) return;
     const LogIndex index = raft->commit_index();
-    std::vector<LogIndex> matches;
+    std::vector<LogIndex> match_indexes;
     // Followers that may have stored the entry at `index`. A follower that is down or has had a
     // disk fault is counted, because its current state cannot prove that it never stored the entry.
-    u64 holders = 0;
+    u64 followers_with_entry = 0;
     for (const NodeId id : raft->configuration().ids()) {
       if (id == node_) continue;
-      if (raft->role() == raft::Role::leader) matches.push_back(raft->progress(id).match_index);
+      if (raft->role() == raft::Role::leader)
+        match_indexes.push_back(raft->progress(id).match_index);
       const Host& host = world.host(id);
       if (host.node->raft() == nullptr || host.disk.has_had_data_fault() ||
           host.node->durable_index() >= index) {
-        holders += 1;
+        followers_with_entry += 1;
       }
     }
-    const auto counted = kv::count_followers_with_entry(
-        index, raft::majority(raft->configuration().ids().size()), matches);
-    if (counted > holders) {
+    const auto reported_followers = kv::count_followers_with_entry(
+        index, raft::majority(raft->configuration().ids().size()), match_indexes);
+    if (reported_followers > followers_with_entry) {
       fail(
           fmt::format("counts too many followers for WAIT at entry {}: expected at most {}, got {}",
-                      index.value, holders, counted));
+                      index.value, followers_with_entry, reported_followers));
     }
   }
 
@@ -193,7 +194,7 @@ class CountingConnection {
 
   CounterProbeState& shared_;
   NodeId node_;
-  kv::TransactionState multi_;
+  kv::TransactionState transaction_;
   Words exec_words_;
   std::deque<Words> pipeline_;
   std::deque<std::pair<std::string_view, OperationId>> in_flight_;
@@ -211,7 +212,7 @@ Finding check_connections(const World& world, Checks& checks, ProbeTrace* trace)
   constexpr u64 kEventsMax = 1'000;
   constexpr Duration kProbeDurationMax = seconds(3600);
   constexpr std::size_t kConnections = 4;
-  if (may_flush(world.history())) {
+  if (flush_may_be_pending(world.history())) {
     return checks.checked().skip("connection_order", SkipReason::other_faults);
   }
   CounterProbeState shared{.probe = {world, checks, trace}};

@@ -45,8 +45,10 @@ void check_space_amplification(QuiescentProbe& probe, NodeId id) {
   for (const auto& file : manifest.merged) {
     retained_bytes += file.bytes - std::min<u64>(file.bytes, file_overhead);
   }
-  for (const auto& row : manifest.segments) {
-    retained_bytes += row.compacted && !row.is_obsolete_segment ? row.bytes : 0;
+  for (const auto& manifest_segment : manifest.segments) {
+    retained_bytes += manifest_segment.compacted && !manifest_segment.is_obsolete_segment
+                          ? manifest_segment.bytes
+                          : 0;
   }
   u64 bytes_max = 3 * live_bytes + probe.options().segment_bytes;
   probe.expect(
@@ -100,7 +102,7 @@ void check_no_resource_leaks(QuiescentProbe& probe) {
     world.host(node).disk.list(files);
     const auto other_files = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
       const bitcask::FileKind kind = found.file.kind;
-      return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve &&
+      return !bitcask::uses_shared_file_numbers(kind) && kind != bitcask::FileKind::reserve &&
              found.file != bitcask::kLogEndFile;
     }));
     // A failed unlink is retried only at the next restart.

@@ -30,8 +30,8 @@ u64 space_reserve_bytes(const node::Node& node) {
 /// The newest segment that has been or is being compacted out of the Raft log, or 0.
 u64 last_compacted_segment(const node::Node& node) {
   u64 last = 0;
-  for (const auto& row : node.store().manifest().segments) {
-    if (row.compacted) last = row.segment;
+  for (const auto& manifest_segment : node.store().manifest().segments) {
+    if (manifest_segment.compacted) last = manifest_segment.segment;
   }
   return last;
 }
@@ -41,10 +41,10 @@ class FullDiskProbe {
   /// Limits each disk's free space to `free_space_in_half_reserves` times half the space reserve.
   FullDiskProbe(const ProbeWorld& probe, u64 free_space_in_half_reserves) : probe_(probe) {
     for (const NodeId id : world_.member_ids()) {
-      reserve_ = std::min(reserve_, space_reserve_bytes(full_node(world_, id)));
+      reserve_bytes_ = std::min(reserve_bytes_, space_reserve_bytes(full_node(world_, id)));
     }
     for (const NodeId id : world_.member_ids()) {
-      probe_.controls().limit_free_space(id, reserve_ * free_space_in_half_reserves / 2);
+      probe_.controls().limit_free_space(id, reserve_bytes_ * free_space_in_half_reserves / 2);
     }
   }
 
@@ -105,7 +105,7 @@ class FullDiskProbe {
     }
     // A segment that leaves the log after the compaction need not be merged.
     std::map<NodeId, u64> last_segment;
-    const auto all_are_done = [&] {
+    const auto all_compactions_done = [&] {
       bool done = true;
       for (const NodeId id : world_.member_ids()) {
         const node::Node& node = full_node(world_, id);
@@ -116,9 +116,10 @@ class FullDiskProbe {
       }
       return done;
     };
-    const VirtualTime earliest = world_.now() + seconds(2);
+    const VirtualTime earliest_end = world_.now() + seconds(2);
     // With small per-merge limits, one compaction is split into many merges.
-    probe_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
+    probe_.wait(seconds(22),
+                [&] { return all_compactions_done() && world_.now() >= earliest_end; });
     for (const NodeId id : world_.member_ids()) {
       if (has_cheap_merge(full_node(world_, id), last_segment[id])) {
         return make_violation(
@@ -133,7 +134,7 @@ class FullDiskProbe {
   Finding check_deletions() {
     probe_.begin_stage("fills all disks and keeps sending deletions");
     const std::vector<std::string> command{"DEL", std::string(3'000, '-')};
-    for (u64 sent_bytes = 0; sent_bytes < 2 * reserve_; sent_bytes += command.back().size()) {
+    for (u64 sent_bytes = 0; sent_bytes < 2 * reserve_bytes_; sent_bytes += command.back().size()) {
       send_command(command, microseconds(10));
     }
     run_for(world_.options().node.request_timeout + seconds(2));
@@ -159,11 +160,16 @@ class FullDiskProbe {
       const auto location = bitcask::RecordLocation::unpack(slot);
       live_bytes_by_segment[location.segment] += location.length;
     });
-    return std::ranges::any_of(node.store().durable_manifest().segments, [&](const auto& row) {
-      const u64 merged_bytes = bitcask::merged_file_size(live_bytes_by_segment[row.segment]);
-      if (!row.compacted || row.is_obsolete_segment || row.segment > last_segment) return false;
-      return merged_bytes <= reserve_ / 2 && 3 * merged_bytes <= 2 * row.bytes;
-    });
+    return std::ranges::any_of(
+        node.store().durable_manifest().segments, [&](const auto& manifest_segment) {
+          const u64 merged_bytes =
+              bitcask::merged_file_size(live_bytes_by_segment[manifest_segment.segment]);
+          if (!manifest_segment.compacted || manifest_segment.is_obsolete_segment ||
+              manifest_segment.segment > last_segment)
+            return false;
+          return merged_bytes <= reserve_bytes_ / 2 &&
+                 3 * merged_bytes <= 2 * manifest_segment.bytes;
+        });
   }
 
   void run_for(Duration duration) { probe_.run_for(duration); }
@@ -180,7 +186,7 @@ class FullDiskProbe {
 
   ProbeWorld probe_;
   const World& world_ = probe_.world();
-  u64 reserve_ = UINT64_MAX;  // smallest space reserve of any member
+  u64 reserve_bytes_ = UINT64_MAX;  // smallest space reserve of any member
 };
 
 }  // namespace
@@ -199,14 +205,14 @@ Finding check_low_disk_space(const ProbeWorld& probe) {
   if (Finding finding = FullDiskProbe{probe, 1}.check_merge()) return finding;
   if (Finding finding = FullDiskProbe{probe, 0}.check_deletions()) return finding;
   const node::Node& leader = full_node(world, world.leader());
-  const bool can_drop =
+  const bool follower_may_drop_data =
       world.members().can_spare(world.membership().after(world.leader())) &&
       world.member_ids().size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kMinVersionOf<wire::FollowerBehind>;
   // The probe does not wait for its writes, so a low limit on uncommitted bytes would reject most.
   const bool accepts_all_writes =
       world.options().node.uncommitted_bytes_max == kDefaultNodeLimits.uncommitted_bytes_max;
-  return can_drop && accepts_all_writes
+  return follower_may_drop_data && accepts_all_writes
              ? FullDiskProbe{probe, kUnlimitedSpaceInHalfReserves}.check_follower_catches_up()
              : std::nullopt;
 }

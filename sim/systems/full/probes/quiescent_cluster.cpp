@@ -57,7 +57,7 @@ void drain_requests(QuiescentProbe& probe) {
                  fmt::format("n{} accepts no write", node.value));
   }
   // Wait until every request has been answered or rejected and the last batch has a sync marker.
-  const i64 repair_timeouts = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
+  const i64 repair_timeouts = probe.options().repairs ? limits::kRepairWaitElectionTimeouts + 1 : 0;
   probe.run_for(std::max({probe.options().request_timeout, probe.options().park_timeout,
                           probe.options().election_timeout_max * repair_timeouts}));
 }
@@ -68,8 +68,8 @@ void drain_old_messages(QuiescentProbe& probe) {
   const World& world = probe.world();
   if (world.options().faults.upgrade_every == Duration{0}) return;
   VirtualTime last_arrival = world.now();
-  for (const ScheduledEvent& pending : world.schedule().events_in_order()) {
-    if (pending.kind == EventKind::datagram) last_arrival = pending.at;
+  for (const ScheduledEvent& scheduled_event : world.schedule().events_in_order()) {
+    if (scheduled_event.kind == EventKind::datagram) last_arrival = scheduled_event.at;
   }
   probe.run_for(last_arrival - world.now() + probe.heartbeat() * 2);
 }

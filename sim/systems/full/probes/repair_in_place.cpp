@@ -41,8 +41,8 @@ std::optional<CorruptionTarget> random_entry_byte(const World& world, NodeId id,
 std::optional<CorruptionTarget> random_value_byte(const World& world, NodeId id, Prng& prng) {
   const bitcask::Store& store = full_node(world, id).store();
   const auto is_in_log = [&](u64 segment) {
-    return std::ranges::any_of(store.manifest().segments, [&](const auto& row) {
-      return row.segment == segment && !row.compacted;
+    return std::ranges::any_of(store.manifest().segments, [&](const auto& manifest_segment) {
+      return manifest_segment.segment == segment && !manifest_segment.compacted;
     });
   };
   std::vector<bitcask::RecordLocation> locations;

@@ -73,7 +73,7 @@ std::string ttl_failure_after_restart(ProbeWorld probe) {
                                     : "";
 }
 
-std::string expiry_failure(ProbeWorld& probe) {
+std::string describe_expiry_failure(ProbeWorld& probe) {
   constexpr i64 kHalfShortTtlMs = 200;      // half of the PX argument below
   constexpr i64 kTtlCountdownSlackMs = 30;  // how much too high PTTL may be
   constexpr i64 kExpiryLatenessMsMax = 60;  // how long a key may outlive its TTL
@@ -117,13 +117,13 @@ std::string expiry_failure(ProbeWorld& probe) {
   probe.checked().note("timely_expiry");
   const u16 version =
       full_node(world, node).versions().in_use(full_node(world, node).applied_index());
-  return version >= wire::ClockProbe::kSince ? ttl_failure_after_restart(probe) : "";
+  return version >= wire::ClockProbe::kMinProtocolVersion ? ttl_failure_after_restart(probe) : "";
 }
 
 }  // namespace
 
 Finding check_expiry(ProbeWorld& probe) {
-  const std::string failure = expiry_failure(probe);
+  const std::string failure = describe_expiry_failure(probe);
   if (failure.empty() || probe.violation() || probe.found_damage()) return std::nullopt;
   return violation_of("timely_expiry", "the cluster was quiescent, but " + failure);
 }

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::scenario {
 
-std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id) {
+std::string_view why_cannot_compact(const RunState& run, const CompactArgs& compact, NodeId id) {
   const node::Node& node = full_node(run.world, id);
   if (!node.options().compacts) {
     return "takes no snapshots: enable node.compacts, which is on by default in scenarios with "
@@ -45,7 +45,7 @@ bool compact_starting_logs(RunState& run) {
     };
     if (!wait(compaction_finished)) return false;
   }
-  run.tally = {};
+  run.event_counts = {};
   set_manual_scheduling(run, run.scenario->manual_scheduling);
   return true;
 }

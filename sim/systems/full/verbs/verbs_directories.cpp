@@ -66,28 +66,28 @@ bool do_replace(RunState& run, const Step& step) {
 }
 
 constexpr std::array kDirectoryVerbRows{
-    verb_row(Verb::wipe, "wipe", kNodesShape, do_wipe,
-             "Kills these processes and empties their data directories",
-             {.is_fault = always, .story = "wipe"}),
-    verb_row(Verb::copy, "copy", kNodesShape, do_copy,
-             "Saves a copy of these nodes' data directories, like a VM snapshot, for a later "
-             "\"roll_back\"",
-             {.story = "directory is copied"}),
-    verb_row(Verb::roll_back, "roll_back", kNodesShape, do_roll_back,
-             "Kills these processes and rolls their data directories back to the last copy",
-             {.is_fault = always, .story = "set back to an older copy"}),
-    verb_row(Verb::diverge, "diverge", kNodesShape, do_diverge,
-             "Silently corrupts one key on these nodes. An earlier step must write that key with "
-             "the exact command \"MSET planted wrong planted right\"",
-             {.is_fault = always, .story = "state is silently corrupted"}),
-    verb_row(Verb::replace, "replace", kNodesShape, do_replace,
-             "Asks another node to admit the new directories of these nodes, as with snowflk "
-             "member replace",
-             {.story = "replace"}),
+    verb_spec(Verb::wipe, "wipe", kNodesShape, do_wipe,
+              "Kills these processes and empties their data directories",
+              {.is_fault = always, .story = "wipe"}),
+    verb_spec(Verb::copy, "copy", kNodesShape, do_copy,
+              "Saves a copy of these nodes' data directories, like a VM snapshot, for a later "
+              "\"roll_back\"",
+              {.story = "directory is copied"}),
+    verb_spec(Verb::roll_back, "roll_back", kNodesShape, do_roll_back,
+              "Kills these processes and rolls their data directories back to the last copy",
+              {.is_fault = always, .story = "set back to an older copy"}),
+    verb_spec(Verb::diverge, "diverge", kNodesShape, do_diverge,
+              "Silently corrupts one key on these nodes. An earlier step must write that key with "
+              "the exact command \"MSET planted wrong planted right\"",
+              {.is_fault = always, .story = "state is silently corrupted"}),
+    verb_spec(Verb::replace, "replace", kNodesShape, do_replace,
+              "Asks another node to admit the new directories of these nodes, as with snowflk "
+              "member replace",
+              {.story = "replace"}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> directory_verb_rows() { return kDirectoryVerbRows; }
+std::span<const VerbSpec> directory_verb_specs() { return kDirectoryVerbRows; }
 
 }  // namespace snowflk::sim::scenario

@@ -16,11 +16,11 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-using Changes = std::vector<std::pair<std::string, NodeRef>>;
+using MemberChangeList = std::vector<std::pair<std::string, NodeRef>>;
 
 /// Parses text such as "promote 4 remove 1". Returns nullopt if it is invalid.
-std::optional<Changes> parse_member_changes(const std::string& text) {
-  Changes changes;
+std::optional<MemberChangeList> parse_member_changes(const std::string& text) {
+  MemberChangeList changes;
   std::istringstream words{text};
   for (std::string verb, node; words >> verb;) {
     const bool is_known_verb =
@@ -55,8 +55,8 @@ std::optional<ParseError> validate_change_step(const StepParseContext& text) {
 bool do_change(RunState& run, const Step& step) {
   std::vector<std::string> words{"RAFT.CHANGE"};
   run.bindings.set_current_leader(run.world.leader());
-  for (const auto& [verb, ref] :
-       parse_member_changes(step.args<RequestArgs>().membership_change).value_or(Changes{})) {
+  for (const auto& [verb, ref] : parse_member_changes(step.args<RequestArgs>().membership_change)
+                                     .value_or(MemberChangeList{})) {
     const NodeId node = run.bindings.node(ref);
     if (node.nobody()) return run.mistake(step, kNoLeaderMessage);
     if (node.value > run.world.size()) return run.mistake(step, "the cluster has no such node");
@@ -112,16 +112,16 @@ bool do_call(RunState& run, const Step& step) {
 }
 
 constexpr std::array kMembershipVerbRows{
-    verb_row<RequestArgs>(
+    verb_spec<RequestArgs>(
         Verb::change, "change", kTextShape, do_change,
         "An operator requests a membership change: \"add 4\", or \"promote 4 remove 1\"",
         {.value = field<&RequestArgs::membership_change>,
          .optional_keys = {"to", "as"},
          .validate = validate_change_step}),
-    verb_row<RequestArgs>(Verb::transfer, "transfer", kNodeShape, do_transfer,
-                          "An operator requests a leadership transfer to this node",
-                          {.optional_keys = {"ask", "as"}}),
-    verb_row<RequestArgs>(
+    verb_spec<RequestArgs>(Verb::transfer, "transfer", kNodeShape, do_transfer,
+                           "An operator requests a leadership transfer to this node",
+                           {.optional_keys = {"ask", "as"}}),
+    verb_spec<RequestArgs>(
         Verb::call, "call", kScalarsShape, do_call,
         "A client sends a command in a session. Give the name of the proposal that opened the "
         "session, the call's sequence number, and the command: [\"s\", 1, \"INCR\", \"x\"]",
@@ -132,6 +132,6 @@ constexpr std::array kMembershipVerbRows{
 
 }  // namespace
 
-std::span<const VerbRow> membership_verb_rows() { return kMembershipVerbRows; }
+std::span<const VerbSpec> membership_verb_specs() { return kMembershipVerbRows; }
 
 }  // namespace snowflk::sim::scenario

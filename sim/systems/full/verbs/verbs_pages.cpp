@@ -13,7 +13,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-bool has_misdirected_page(Verb verb) {
+bool needs_second_page(Verb verb) {
   return verb == Verb::misdirected_read || verb == Verb::misdirected_write;
 }
 
@@ -27,7 +27,7 @@ std::optional<ParseError> validate_file_target(const StepParseContext& parse_con
         "other",
         "\"other\" cannot be used with \"file\"; name the second page with \"other_file\"");
   }
-  if (!has_misdirected_page(parse_context.step.verb) || parse_context.has("other_file")) {
+  if (!needs_second_page(parse_context.step.verb) || parse_context.has("other_file")) {
     return std::nullopt;
   }
   return parse_context.missing_key_error("other_file");
@@ -35,7 +35,7 @@ std::optional<ParseError> validate_file_target(const StepParseContext& parse_con
 
 std::optional<ParseError> validate_entry_target(const StepParseContext& parse_context) {
   if (!parse_context.has("entry")) return parse_context.missing_key_error("entry", "file");
-  if (has_misdirected_page(parse_context.step.verb) && !parse_context.has("other")) {
+  if (needs_second_page(parse_context.step.verb) && !parse_context.has("other")) {
     return parse_context.missing_key_error("other");
   }
   // Only the "rot" verb can target a byte within an entry; the others affect its whole page.
@@ -201,73 +201,73 @@ bool do_clear_disk_faults(RunState& run, const Step& step) {
 }
 
 constexpr std::array kDiskPageVerbRows{
-    verb_row<DamageArgs>(Verb::rot, "rot", kNodeShape, do_flip_bit,
-                         "Flips one bit on this node's disk, in a log entry or at a file offset",
-                         {.optional_keys = {"file", "entry", "byte"},
-                          .validate = validate_page_target,
-                          .is_fault = always,
-                          .describe_step = describe_page_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(Verb::rot, "rot", kNodeShape, do_flip_bit,
+                          "Flips one bit on this node's disk, in a log entry or at a file offset",
+                          {.optional_keys = {"file", "entry", "byte"},
+                           .validate = validate_page_target,
+                           .is_fault = always,
+                           .describe_step = describe_page_step}),
+    verb_spec<DamageArgs>(
         Verb::bad_sector, "bad_sector", kNodeShape, do_sector_fault,
         "Reads fail on the disk page that holds a log entry, or on the sector at a file offset",
         {.optional_keys = {"file", "entry", "byte"},
          .validate = validate_page_target,
          .is_fault = always,
          .describe_step = describe_page_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(
         Verb::stale_read, "stale_read", kNodeShape, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return its old contents",
         {.optional_keys = {"file", "entry", "byte", "once"},
          .validate = validate_page_target,
          .is_fault = always,
          .describe_step = describe_page_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(
         Verb::misdirected_read, "misdirected_read", kNodeShape, do_sector_fault,
         "Reads of the disk page at a log entry or file offset return another page",
         {.optional_keys = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .validate = validate_page_target,
          .is_fault = always,
          .describe_step = describe_page_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(
         Verb::misdirected_write, "misdirected_write", kNodeShape, do_sector_fault,
         "The write of the disk page at a log entry or file offset lands on another page",
         {.optional_keys = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .validate = validate_page_target,
          .is_fault = always,
          .describe_step = describe_page_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(
         Verb::lose_file, "lose_file", kNodeShape, do_lose_file,
         "Cuts this node's power if it is up, and removes one of its files",
         {.needs = {"file"}, .is_fault = always, .describe_step = describe_lost_file}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(
         Verb::zero_range, "zero_range", kNodeShape, do_damage_range,
         "Cuts this node's power if it is up, and fills a range of a file with zeros",
         {.needs = {"file"},
          .optional_keys = {"byte", "bytes"},
          .is_fault = always,
          .describe_step = describe_range_step}),
-    verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNodeShape, do_damage_range,
-                         "Cuts this node's power if it is up, and reverts a range of a file "
-                         "to the previous contents of its blocks",
-                         {.needs = {"file"},
-                          .optional_keys = {"byte", "bytes"},
-                          .is_fault = always,
-                          .describe_step = describe_range_step}),
-    verb_row<DamageArgs>(
+    verb_spec<DamageArgs>(Verb::stale_range, "stale_range", kNodeShape, do_damage_range,
+                          "Cuts this node's power if it is up, and reverts a range of a file "
+                          "to the previous contents of its blocks",
+                          {.needs = {"file"},
+                           .optional_keys = {"byte", "bytes"},
+                           .is_fault = always,
+                           .describe_step = describe_range_step}),
+    verb_spec<DamageArgs>(
         Verb::truncate_file, "truncate_file", kNodeShape, do_damage_range,
         "Cuts this node's power if it is up, and truncates a file at a byte offset",
         {.needs = {"file"},
          .optional_keys = {"byte"},
          .is_fault = always,
          .describe_step = describe_range_step}),
-    verb_row(Verb::heal_disk, "mend", kNodesShape, do_clear_disk_faults,
-             "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
-             "files; bit flips, damaged ranges and wipes are permanent",
-             {.story = "disk faults cleared", .must_change_world = true}),
+    verb_spec(Verb::heal_disk, "mend", kNodesShape, do_clear_disk_faults,
+              "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
+              "files; bit flips, damaged ranges and wipes are permanent",
+              {.story = "disk faults cleared", .must_change_world = true}),
 };
 
 }  // namespace
 
-std::span<const VerbRow> disk_page_verb_rows() { return kDiskPageVerbRows; }
+std::span<const VerbSpec> disk_page_verb_specs() { return kDiskPageVerbRows; }
 
 }  // namespace snowflk::sim::scenario

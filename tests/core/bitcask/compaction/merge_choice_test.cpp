@@ -19,7 +19,7 @@ std::string chosen_of(const std::vector<u64>& percents, bitcask::MergePolicy rul
   bitcask::choose_files(files, rules);
   bitcask::postpone_copies(files, rules);
   std::string marks;
-  for (const bitcask::FileUsage& file : files) marks += file.chosen ? 'x' : '.';
+  for (const bitcask::FileUsage& file : files) marks += file.is_merge_input ? 'x' : '.';
   return marks;
 }
 
@@ -37,7 +37,7 @@ TEST_CASE("a busy node copies only when its slack is used up") {
 }
 
 TEST_CASE("an idle node counts hint files too, and merges at 25% dead bytes") {
-  const auto chosen = [](u64 hint_row_bytes, u64 tolerated_excess_bytes) {
+  const auto is_merge_input = [](u64 hint_row_bytes, u64 tolerated_excess_bytes) {
     std::vector<bitcask::FileUsage> files{{.number = 1,
                                            .bytes = 1'000'000,
                                            .live = 700'000,
@@ -50,11 +50,11 @@ TEST_CASE("an idle node counts hint files too, and merges at 25% dead bytes") {
                                            .hint_row_bytes = hint_row_bytes}};
     bitcask::choose_files(files,
                           {.next_number = 3, .tolerated_excess_bytes = tolerated_excess_bytes});
-    return std::string{files[0].chosen ? 'x' : '.', files[1].chosen ? 'x' : '.'};
+    return std::string{files[0].is_merge_input ? 'x' : '.', files[1].is_merge_input ? 'x' : '.'};
   };
-  CHECK(chosen(1'000'000, 0) == "x.");
-  CHECK(chosen(1'000'000, 1) == "..");
-  CHECK(chosen(10'000, 0) == "..");
+  CHECK(is_merge_input(1'000'000, 0) == "x.");
+  CHECK(is_merge_input(1'000'000, 1) == "..");
+  CHECK(is_merge_input(10'000, 0) == "..");
 }
 
 TEST_CASE("a small file does not stand in the way of a large one") {
@@ -63,8 +63,8 @@ TEST_CASE("a small file does not stand in the way of a large one") {
       {.number = 1, .bytes = 8192, .live = 100, .records = 1},
       {.number = 2, .bytes = 64 << 20, .live = 20 << 20, .records = 600'000}};
   CHECK(bitcask::choose_files(files, {.next_number = 3}) == 600'000);
-  CHECK_FALSE(files[0].chosen);
-  CHECK(files[1].chosen);
+  CHECK_FALSE(files[0].is_merge_input);
+  CHECK(files[1].is_merge_input);
 }
 
 TEST_CASE("an old file is merged once it is half dead") {

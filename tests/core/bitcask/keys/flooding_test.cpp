@@ -46,7 +46,7 @@ TEST_CASE("chosen keys take as little memory as others, and their tables stay sm
     const u64 before = found;
     table = keydir.for_each_in(
         table, [&](Bytes key, u64 value) { found += keydir.find(key) == value ? 1U : 0U; });
-    CHECK(found - before < kShippedBounds.table_keys_max);
+    CHECK(found - before < kProductionBounds.table_keys_max);
   }
   CHECK(found == kKeys);
 }

@@ -115,11 +115,11 @@ TEST_CASE("pending values are found until they are done, in any order") {
         handles[index] =
             pending.add(LogIndex{index}, 0, as_bytes("key"), as_bytes(std::to_string(index)));
       } else {
-        auto chosen = handles.begin();
-        std::advance(chosen, prng.below(handles.size()));
-        pending.done(chosen->second);
-        REQUIRE(!pending.find(LogIndex{chosen->first}, 0));
-        handles.erase(chosen);
+        auto is_merge_input = handles.begin();
+        std::advance(is_merge_input, prng.below(handles.size()));
+        pending.done(is_merge_input->second);
+        REQUIRE(!pending.find(LogIndex{is_merge_input->first}, 0));
+        handles.erase(is_merge_input);
       }
       for (const auto& [at, handle] : handles) {
         REQUIRE(pending.find(LogIndex{at}, 0) == handle);

@@ -83,7 +83,7 @@ TEST_CASE("under load the end of the log is recorded once a second, and no batch
   const BatchId first = rig.recorded().batch;
   rig.write(2);
   CHECK(rig.recorded().batch == first);
-  rig.now = rig.now + LogEndWriter::kInterval;
+  rig.now = rig.now + LogEndWriter::kUpdateInterval;
   const BatchId synced = rig.store.synced();
   const u64 ticket = rig.append("in flight while the record is written");
   rig.flush();
@@ -166,7 +166,7 @@ TEST_CASE("a record for which the disk has no space is retried, and an I/O error
   if (error == DiskError::io) return;
   CHECK(rig.store.log_end().has_no_pending_io());  // A shutdown need not wait for space.
   const BatchId synced = rig.store.synced();
-  rig.wait(LogEndWriter::kInterval);
+  rig.wait(LogEndWriter::kUpdateInterval);
   rig.disk.cut(0, [](std::size_t) { return false; });
   CHECK(rig.recorded().batch == synced);
 }

@@ -43,7 +43,7 @@ struct AuditFixture {
   }
   void add_keys(u64 slices) {
     std::vector<std::string> words{"MSET"};
-    for (u32 i = 0; i < slices * kShippedBounds.slice_keys; ++i) {
+    for (u32 i = 0; i < slices * kProductionBounds.slice_keys; ++i) {
       words.insert(words.end(), {"key" + std::to_string(i), "value"});
     }
     REQUIRE(cluster.ask(leader, {words.begin(), words.end()}) == "+OK");
@@ -238,15 +238,15 @@ TEST_CASE("a divergence revealed by a reply persists after an election") {
 }
 
 TEST_CASE("a sweep passes each position once, wherever it begins and as slices shrink") {
-  node::KeySlice slice = node::KeySlice::around(0xC000'0000, 4 * kShippedBounds.slice_keys);
+  node::KeySlice slice = node::KeySlice::around(0xC000'0000, 4 * kProductionBounds.slice_keys);
   const node::KeySlice stored = node::KeySlice::from_midpoint(slice.midpoint());
   CHECK((stored.begin() == slice.begin() && stored.end() == slice.end()));
-  node::Sweep sweep;
+  node::KeySpaceSweep sweep;
   sweep.begin(slice);
   u32 rounds = 0;
   for (; !sweep.is_done(); ++rounds) {
     sweep.advance_past(slice);
-    slice = node::KeySlice::around(sweep.position(), 8 * kShippedBounds.slice_keys);
+    slice = node::KeySlice::around(sweep.position(), 8 * kProductionBounds.slice_keys);
   }
   CHECK(rounds == 1 + 6);
   CHECK(sweep.position() == 0xC000'0000);
@@ -271,7 +271,7 @@ TEST_CASE("chosen keys do not enlarge the slice of a routine comparison") {
   SECTION("a slice with nearly equal hashes is narrowed") {
     for (u64 i = 0; i < 40'000; ++i) keys.put(as_bytes(testing::key_with_hash(i << 32)), i);
     CHECK(keys_of_first_round(keys, 0) > 0);
-    CHECK(keys_of_first_round(keys, 0) < 3 * kShippedBounds.table_keys_max);
+    CHECK(keys_of_first_round(keys, 0) < 3 * kProductionBounds.table_keys_max);
   }
   SECTION("an oversized position is skipped, except after a divergence") {
     for (u64 i = 0; i < 75'000; ++i) keys.put(as_bytes(testing::key_with_hash(i)), i);
@@ -338,7 +338,7 @@ TEST_CASE("successive comparisons cover the values of all keys") {
   const Host& host = at.cluster.host(at.follower);
   CHECK(at.until(kRound * 4, [&] { return host.node->comparison().hash().reads() > 0; }));
   at.cluster.run(milliseconds(10));
-  CHECK(host.node->comparison().hash().reads() <= 2 * kShippedBounds.slice_keys);
+  CHECK(host.node->comparison().hash().reads() <= 2 * kProductionBounds.slice_keys);
   at.cluster.run(kRound * 4);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 }

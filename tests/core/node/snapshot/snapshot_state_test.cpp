@@ -21,7 +21,7 @@ SnapshotExtension rest_with_everything() {
       .configured = raft::Configured{.index = LogIndex{5}, .configuration = *members},
       .table = {.as_of = LogIndex{5},
                 .as_of_term = Term{2},
-                .rows = {{.member = {1}, .id = 3}, {.member = {4}, .id = 7}}}};
+                .known_directories = {{.member = {1}, .id = 3}, {.member = {4}, .id = 7}}}};
   const machine::SessionBounds bounds{.sessions = 4, .bytes = 100, .idle_ms = 1000};
   const u64 session = rest.sessions.open(bounds, LogIndex{6}, WallTime{10});
   static_cast<void>(rest.sessions.open(bounds, LogIndex{7}, WallTime{11}));

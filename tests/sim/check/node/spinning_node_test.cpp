@@ -6,7 +6,7 @@ namespace snowflk::sim {
 namespace {
 
 struct Node {
-  SpinningNode check;
+  SpinningNodeChecker check;
   StepView view;
   Finding found;
 
@@ -52,7 +52,7 @@ TEST_CASE("A past deadline now and then is harmless") {
 
 TEST_CASE("Endless inputs while no time passes count as spinning") {
   Node node;
-  for (u64 i = 0; i <= SpinningNode::kInputsPerWindowMax; ++i) node.step(Duration{}, false);
+  for (u64 i = 0; i <= SpinningNodeChecker::kInputsPerWindowMax; ++i) node.step(Duration{}, false);
   REQUIRE(node.found);
   CHECK(node.found->sentence.starts_with("node 2 received 100001 inputs in 10 ms"));
 }

@@ -61,13 +61,13 @@ TEST_CASE("every key of a scenario says what it means") {
 TEST_CASE("every verb has one row, which does something") {
   for (u8 verb = 1; verb <= static_cast<u8>(Verb::honest); ++verb) {
     INFO(static_cast<int>(verb));
-    REQUIRE(std::ranges::count(verb_rows(), static_cast<Verb>(verb), &VerbRow::verb) == 1);
+    REQUIRE(std::ranges::count(verb_specs(), static_cast<Verb>(verb), &VerbSpec::verb) == 1);
     CHECK(row_of(static_cast<Verb>(verb)).execute != nullptr);
   }
 }
 
 TEST_CASE("the keys of a verb are different members of a step") {
-  for (const VerbRow& row : verb_rows()) {
+  for (const VerbSpec& row : verb_specs()) {
     INFO(row.key.name);
     Step step{row.verb};
     std::vector<StepMember> members{row.key.member(step)};

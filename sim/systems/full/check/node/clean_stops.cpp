@@ -18,8 +18,9 @@ constexpr i64 kDelayTailFactorMax = 44;
 bool has_only_graceful_stops(const WorldOptions& options) {
   if (!options.faults.stop_one_by_one || options.faults.stop_every == Duration{0}) return false;
   bool has_other_faults = false;
-  for (const FaultClassSpec& row : kFaultClassSpecs) {
-    has_other_faults |= row.kind != FaultClass::stop && options.faults.*row.every != Duration{0};
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) {
+    has_other_faults |=
+        fault_spec.kind != FaultClass::stop && options.faults.*fault_spec.every != Duration{0};
   }
   has_other_faults |= options.faults.permanent_faults_max != 0;
   const NetworkOptions& network = options.network;

@@ -14,14 +14,14 @@ namespace {
 constexpr node::ClientId kProbeClient{UINT32_MAX};
 
 void append_in_flight_frames(NodeId to, const World& world, std::vector<node::Input>& inputs) {
-  for (const ScheduledEvent& pending : world.schedule().events_in_order()) {
-    if (pending.kind != EventKind::datagram || pending.node != to.value) continue;
-    const Message& message = world.links().network().message(pending.argument);
+  for (const ScheduledEvent& pending_event : world.schedule().events_in_order()) {
+    if (pending_event.kind != EventKind::datagram || pending_event.node != to.value) continue;
+    const Message& message = world.links().network().message(pending_event.argument);
     inputs.emplace_back(node::FrameReceived{message.from, message.bytes});
   }
-  for (const HeldMessage& held : world.links().holds().messages()) {
-    if (held.to != to || held.channel != node::Channel::datagram) continue;
-    inputs.emplace_back(node::FrameReceived{held.from, held.bytes});
+  for (const HeldMessage& held_message : world.links().holds().messages()) {
+    if (held_message.to != to || held_message.channel != node::Channel::datagram) continue;
+    inputs.emplace_back(node::FrameReceived{held_message.from, held_message.bytes});
   }
 }
 

@@ -77,7 +77,7 @@ Finding check_only_voters_campaign(const StepView& view) {
 
 // A leader may run out of space while building a batch at the very end of a step, so it is given
 // one more step to react.
-Finding LeaderHasSpace::observe(const StepView& view) {
+Finding FullLeaderStepsDownChecker::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   const bool is_leader = raft != nullptr && raft->role() == raft::Role::leader;
   const bool is_out_of_space = is_leader && view.state->store().out_of_space(kFreeBytesMin) &&

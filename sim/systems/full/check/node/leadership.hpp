@@ -23,7 +23,7 @@ class LeadershipTransferChecker {
 Finding check_only_voters_campaign(const StepView& view);
 
 /// Checks that a leader steps down when its disk is full, unless it is the only voter.
-class LeaderHasSpace {
+class FullLeaderStepsDownChecker {
  public:
   Finding observe(const StepView& view);
 

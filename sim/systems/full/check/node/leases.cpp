@@ -27,7 +27,7 @@ bool honors_lease_grant(const Host& voter, const raft::Raft& voter_raft, const H
   return voter.keeps_promise(voter_raft, voter.clock.monotonic({end.value - 1}));
 }
 
-i64 larger_drift(const Host& first_host, const Host& other) {
+i64 max_abs_drift_ppm(const Host& first_host, const Host& other) {
   return std::max(std::abs(first_host.clock.drift_ppm()), std::abs(other.clock.drift_ppm()));
 }
 
@@ -54,7 +54,7 @@ Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 
         fmt::format("knows of more committed entries (commit index {}; the lease holder has {})",
                     raft.commit_index().value, holder_raft.commit_index().value));
   }
-  if (larger_drift(holder, other) > drift_ppm_max) {
+  if (max_abs_drift_ppm(holder, other) > drift_ppm_max) {
     return checked.skip("promised_lease", SkipReason::beyond_bounds);
   }
   checked.note("promised_lease");
@@ -69,11 +69,11 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& vot
   if (id.nobody() || id == voter.id) return false;
   const Host& leader = world.host(id);
   return leader.node->raft()->has_lease(leader.clock.monotonic(world.now())) &&
-         larger_drift(leader, voter) <= world.options().node.lease_drift_ppm &&
+         max_abs_drift_ppm(leader, voter) <= world.options().node.lease_drift_ppm &&
          !honors_lease_grant(voter, voter_raft, leader, world.now());
 }
 
-bool clocks_explain(const World& world, const Violation& found) {
+bool clock_faults_explain(const World& world, const Violation& found) {
   const NodeSettings& settings = world.options().node;
   const bool relies_on_leases = found.property == "exclusive_lease" ||
                                 found.property == "fresh_reads" ||
@@ -85,16 +85,16 @@ bool clocks_explain(const World& world, const Violation& found) {
          });
 }
 
-Finding Leases::observe(const World& world, NodeId stepped_node, CheckedProperties& checked) {
+Finding LeaseChecker::observe(const World& world, NodeId stepped_node, CheckedProperties& checked) {
   const Host& stepped_host = world.host(stepped_node);
   const raft::Raft* raft = stepped_host.node->raft();
   const bool is_leader = raft != nullptr && raft->role() == raft::Role::leader;
-  possible_leaders_ = is_leader ? possible_leaders_ | node_mask_of(stepped_host.id)
-                                : possible_leaders_ & ~node_mask_of(stepped_host.id);
+  possible_leader_mask_ = is_leader ? possible_leader_mask_ | node_mask_of(stepped_host.id)
+                                    : possible_leader_mask_ & ~node_mask_of(stepped_host.id);
   if (raft == nullptr) return std::nullopt;
   const bool holds_lease = is_leader && raft->has_lease(stepped_host.clock.monotonic(world.now()));
   for (u32 id = 1; id <= world.size(); ++id) {
-    const bool other_may_hold_lease = (possible_leaders_ & node_mask_of(NodeId{id})) != 0;
+    const bool other_may_hold_lease = (possible_leader_mask_ & node_mask_of(NodeId{id})) != 0;
     if (id == stepped_host.id.value || (!holds_lease && !other_may_hold_lease)) continue;
     const Host& other = world.host(NodeId{id});
     if (!other.running || other.node->raft() == nullptr) continue;

@@ -14,15 +14,15 @@ struct Host;
 bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& voter_raft);
 
 /// Returns true if a clock jumped or drifted more than leases assume, and that can explain `found`.
-bool clocks_explain(const World& world, const Violation& found);
+bool clock_faults_explain(const World& world, const Violation& found);
 
-class Leases {
+class LeaseChecker {
  public:
   /// Call after every node step. REQUIRES: leases are enabled.
   Finding observe(const World& world, NodeId stepped_node, CheckedProperties& checked);
 
  private:
-  u32 possible_leaders_ = 0;  // bitmask of the nodes that were leader after their last step
+  u32 possible_leader_mask_ = 0;  // bitmask of the nodes that were leader after their last step
 };
 
 }  // namespace snowflk::sim

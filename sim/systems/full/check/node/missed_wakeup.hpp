@@ -1,6 +1,6 @@
 // Property "true_deadline": detects a missed wake-up, where a node has work ready but sets no timer
 // for it. Heartbeats normally mask this bug, because any input resumes the work. Unnecessary
-// wake-ups are left to SpinningNode.
+// wake-ups are left to SpinningNodeChecker.
 #pragma once
 
 #include "sim/base/step_view.hpp"

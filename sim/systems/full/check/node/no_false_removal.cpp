@@ -14,15 +14,15 @@ Finding NoFalseRemoval::observe(const World& world, NodeId stepped_node,
   const node::MemberDirectories& directories = full_node(world, stepped_node).directories();
   if (directories.is_removed()) checked.note("true_removal");
   if (directories.is_removed() && directories.as_of() <= config_index_ &&
-      (members_ & node_mask_of(stepped_node)) != 0) {
+      (member_mask_ & node_mask_of(stepped_node)) != 0) {
     return violation_of(
         "true_removal",
         fmt::format(
             "node {} believes it was removed, but the configuration of entry {} lists it (at {})",
             stepped_node.value, config_index_.value, text_of(Instant{world.now().value})));
   }
-  if (members_ == 0 || config_index_ != world.membership().index()) {
-    members_ = ~world.membership().non_member_mask(world.supervisor().hosts());
+  if (member_mask_ == 0 || config_index_ != world.membership().index()) {
+    member_mask_ = ~world.membership().non_member_mask(world.supervisor().hosts());
     config_index_ = world.membership().index();
   }
   return std::nullopt;

@@ -15,7 +15,7 @@ class NoFalseRemoval {
 
  private:
   // Bitmask of the members before the step, and the index of their configuration entry.
-  u32 members_ = 0;
+  u32 member_mask_ = 0;
   LogIndex config_index_;
 };
 

@@ -11,7 +11,7 @@ namespace {
 
 /// Returns the failure message for the node's pending work (an unanswered request or a required
 /// step-down), in case it never completes. Returns null if nothing is pending.
-const char* unfinished_work(const node::Node& node, bool has_pending_reads) {
+const char* pending_work_failure_text(const node::Node& node, bool has_pending_reads) {
   if (node.pending_request_count() != 0) return "never answer a request";
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || raft->role() != raft::Role::leader) return nullptr;
@@ -47,10 +47,12 @@ const char* run_on_timers_only(const Host& host, node::Now now, bool requests_sh
   };
   step(requests_shutdown ? node::Input{node::Stop{}} : node::DeadlinePassed{});
   for (u64 steps = 0; effects.halt.empty(); ++steps) {
-    const char* unfinished =
-        requests_shutdown ? "not stop in time" : unfinished_work(copy, host.disk.is_reading());
+    const char* failure_if_stuck = requests_shutdown
+                                       ? "not stop in time"
+                                       : pending_work_failure_text(copy, host.disk.is_reading());
     const Instant wake_at = effects.deadline;
-    if (unfinished == nullptr || wake_at > limit || steps == kStepsMax) return finish(unfinished);
+    if (failure_if_stuck == nullptr || wake_at > limit || steps == kStepsMax)
+      return finish(failure_if_stuck);
     // Wake the node early to detect a timeout that fires before its requested deadline. Allow one
     // heartbeat of slack, because a leader checks some timeouts only when it sends heartbeats.
     const Instant early_wake_at = wake_at - options.heartbeat_interval;
@@ -71,7 +73,8 @@ Finding probe_timeouts(const World& world, NodeId id, bool requests_shutdown,
   const Host& host = world.host(id);
   const VirtualTime at = world.now();
   if (!host.running || host.paused) return std::nullopt;
-  if (unfinished_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
+  if (pending_work_failure_text(full_node(host), host.disk.is_reading()) == nullptr)
+    return std::nullopt;
   checked.note("ends_in_time");
   const auto view = NodeProbeView::begin(trace, world, id, "silences its peers and its disk");
   const char* failure =

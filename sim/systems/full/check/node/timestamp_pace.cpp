@@ -24,24 +24,29 @@ Finding TimestampRateChecker::observe(const StepView& view) {
   if (view.node.value <= kNodesMax) record_clock_jump(view);
   if (!is_applicable_ || view.state == nullptr) return std::nullopt;
   const node::Options& options = view.state->options();
-  is_applicable_ = options.agrees_on_time && options.version >= wire::ClockReading::kSince;
+  is_applicable_ =
+      options.agrees_on_time && options.version >= wire::ClockReading::kMinProtocolVersion;
   if (!is_applicable_) return view.skip("stamp_pace", SkipReason::older_release);
   constexpr i64 kRoundingMs = 3;
-  const i64 ms = view.at.value / milliseconds(1).value;
-  const i64 fastest_clock_ms = ms + ms * kDriftPpmMax / 1'000'000;
+  const i64 now_ms = view.at.value / milliseconds(1).value;
+  const i64 fastest_clock_ms = now_ms + now_ms * kDriftPpmMax / 1'000'000;
   earliest_wall_time_ms_ = std::min(earliest_wall_time_ms_, view.wall.value);
-  NodeClockState& clock_state = nodes_[view.node];
-  clock_state.wall_lead_ms = std::max(clock_state.wall_lead_ms, view.wall.value - fastest_clock_ms);
+  NodeClockState& clock_state = clock_states_[view.node];
+  clock_state.wall_clock_ahead_ms =
+      std::max(clock_state.wall_clock_ahead_ms, view.wall.value - fastest_clock_ms);
   if (view.role != raft::Role::leader || view.log == nullptr) return std::nullopt;
-  const auto wall_clock_lead_of = [&](NodeId voter) { return nodes_[voter].wall_lead_ms; };
-  majority_lead_ms_ =
-      std::max(majority_lead_ms_, view.state->members().majority_reached(wall_clock_lead_of));
+  const auto wall_clock_ahead_ms_of = [&](NodeId voter) {
+    return clock_states_[voter].wall_clock_ahead_ms;
+  };
+  majority_ahead_ms_ =
+      std::max(majority_ahead_ms_, view.state->members().majority_reached(wall_clock_ahead_ms_of));
   // If the configuration changed during this step, a majority of the previous one also counts.
   if (clock_state.term == view.term && view.raft->configuration_index() > clock_state.index) {
     const raft::Configured* previous = view.log->configured_at(clock_state.index);
     const auto members =
         previous != nullptr ? previous->configuration : raft::Configuration{options.voters};
-    majority_lead_ms_ = std::max(majority_lead_ms_, members.majority_reached(wall_clock_lead_of));
+    majority_ahead_ms_ =
+        std::max(majority_ahead_ms_, members.majority_reached(wall_clock_ahead_ms_of));
   }
   const LogIndex last = view.log->last_index();
   if (clock_state.term == view.term && clock_state.index == last) return std::nullopt;
@@ -51,9 +56,9 @@ Finding TimestampRateChecker::observe(const StepView& view) {
   i64 lag_ms = clock_state.term == view.term
                    ? std::max<i64>(clock_state.timestamp_offset_ms - timestamp_offset_ms, 0)
                    : 0;
-  const i64 excess_ms =
-      timestamp - fastest_clock_ms - majority_lead_ms_ - clock_jumps_.value / milliseconds(1).value;
-  clock_state = {.wall_lead_ms = clock_state.wall_lead_ms,
+  const i64 excess_ms = timestamp - fastest_clock_ms - majority_ahead_ms_ -
+                        clock_jumps_.value / milliseconds(1).value;
+  clock_state = {.wall_clock_ahead_ms = clock_state.wall_clock_ahead_ms,
                  .term = view.term,
                  .index = last,
                  .timestamp_offset_ms = timestamp_offset_ms + lag_ms};

@@ -20,7 +20,7 @@ class TimestampRateChecker {
  private:
   struct NodeClockState {
     // Furthest that the node's wall clock has been ahead of a clock with maximum drift.
-    i64 wall_lead_ms = 0;
+    i64 wall_clock_ahead_ms = 0;
     Term term;  // term of the node's last entry as leader
     LogIndex index;
     i64 timestamp_offset_ms = 0;  // max of (entry timestamp - monotonic clock) in `term`
@@ -31,11 +31,11 @@ class TimestampRateChecker {
   };
   void record_clock_jump(const StepView& view);
 
-  std::map<NodeId, NodeClockState> nodes_;
+  std::map<NodeId, NodeClockState> clock_states_;
   // Each node's clock at its last step, indexed by id - 1.
   std::array<std::optional<ClockSample>, kNodesMax> last_clock_samples_;
   Duration clock_jumps_;  // total of the scripted monotonic clock jumps
-  i64 majority_lead_ms_ = 0;
+  i64 majority_ahead_ms_ = 0;
   i64 earliest_wall_time_ms_ = INT64_MAX;
   bool is_applicable_ = true;
 };

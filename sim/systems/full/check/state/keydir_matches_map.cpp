@@ -18,13 +18,13 @@ class KeydirComparison {
 
   Finding run() {
     const bitcask::Records& records = full_node(host_).replica().records();
-    records.for_each([&](Bytes key, const bitcask::KeyLookup& found) {
-      if (!finding_ && should_compare_key(as_text(key))) check(as_text(key), found);
+    records.for_each([&](Bytes key, const bitcask::KeyLookup& lookup) {
+      if (!finding_ && should_compare_key(as_text(key))) check(as_text(key), lookup);
     });
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
-      const auto found = records.find(as_bytes(key));
-      if (found.where == bitcask::KeyLookup::Where::absent && should_compare_key(key)) {
+      const auto lookup = records.find(as_bytes(key));
+      if (lookup.where == bitcask::KeyLookup::Where::absent && should_compare_key(key)) {
         return key_violation(key, "has no value");
       }
     }
@@ -36,18 +36,18 @@ class KeydirComparison {
     return ignored_key_.empty() || key != ignored_key_;
   }
 
-  void check(std::string_view key, const bitcask::KeyLookup& found) {
+  void check(std::string_view key, const bitcask::KeyLookup& lookup) {
     const auto expected = map_.find(key);
     if (expected == map_.end()) {
       finding_ = key_violation(key, "has a value");
-    } else if (found.where == bitcask::KeyLookup::Where::memory) {
-      if (as_text(found.value) != expected->second) {
-        finding_ = key_violation(key, "has the value " + quoted(as_text(found.value), 40));
+    } else if (lookup.where == bitcask::KeyLookup::Where::memory) {
+      if (as_text(lookup.value) != expected->second) {
+        finding_ = key_violation(key, "has the value " + quoted(as_text(lookup.value), 40));
       }
-    } else if (found.location == bitcask::kCorruptValueLocation) {
+    } else if (lookup.location == bitcask::kCorruptValueLocation) {
       if (!allows_corruption_markers_) finding_ = key_violation(key, "is marked as damaged");
     } else {
-      check_file(key, found.location, expected->second);
+      check_file(key, lookup.location, expected->second);
     }
   }
 
@@ -126,9 +126,9 @@ bool was_corrupted(const Host& host) {
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {
-  const bitcask::KeyLookup found = full_node(host).replica().records().find(as_bytes(key));
-  if (found.where != bitcask::KeyLookup::Where::file) return false;
-  const bitcask::RecordLocation& record_location = found.location;
+  const bitcask::KeyLookup lookup = full_node(host).replica().records().find(as_bytes(key));
+  if (lookup.where != bitcask::KeyLookup::Where::file) return false;
+  const bitcask::RecordLocation& record_location = lookup.location;
   if (record_location == bitcask::kCorruptValueLocation) return true;
   std::vector<std::byte> bytes = host.disk.bytes_at(record_location);
   return !full_node(host).store().check_record(record_location, bytes);

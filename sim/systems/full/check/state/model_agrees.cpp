@@ -22,10 +22,10 @@ std::optional<u64> values_checksum(const node::Node& node, const Disk& disk) {
   u64 sum = 0;
   bool all_readable = true;
   std::vector<std::byte> bytes;
-  node.replica().records().for_each([&](Bytes key, const bitcask::KeyLookup& found) {
-    if (found.where == bitcask::KeyLookup::Where::memory) {
-      sum += value_checksum(key, found.value);
-    } else if (const auto& value_location = found.location;
+  node.replica().records().for_each([&](Bytes key, const bitcask::KeyLookup& lookup) {
+    if (lookup.where == bitcask::KeyLookup::Where::memory) {
+      sum += value_checksum(key, lookup.value);
+    } else if (const auto& value_location = lookup.location;
                value_location == bitcask::kCorruptValueLocation) {
       all_readable = false;
     } else {
@@ -61,20 +61,21 @@ class ModelChecksums {
     for (const std::string& key : model.changed()) {
       auto& [key_sum, value_sum] = checksums_by_key_[key];
       const auto value = model.find(key);
-      keys_ -= std::exchange(key_sum, value ? key_checksum(as_bytes(key), model.deadline(key)) : 0);
-      values_ -=
+      keys_checksum_ -=
+          std::exchange(key_sum, value ? key_checksum(as_bytes(key), model.deadline(key)) : 0);
+      values_checksum_ -=
           std::exchange(value_sum, value ? value_checksum(as_bytes(key), as_bytes(*value)) : 0);
-      keys_ += key_sum;
-      values_ += value_sum;
+      keys_checksum_ += key_sum;
+      values_checksum_ += value_sum;
     }
   }
-  [[nodiscard]] u64 keys() const { return keys_; }
-  [[nodiscard]] u64 values() const { return values_; }
+  [[nodiscard]] u64 keys() const { return keys_checksum_; }
+  [[nodiscard]] u64 values() const { return values_checksum_; }
 
  private:
   std::map<std::string, std::pair<u64, u64>> checksums_by_key_;
-  u64 keys_ = 0;
-  u64 values_ = 0;
+  u64 keys_checksum_ = 0;
+  u64 values_checksum_ = 0;
 };
 
 /// For a sample of keys, checks that the node's watch table and the model agree on whether the key

@@ -13,11 +13,11 @@
 namespace snowflk::sim {
 namespace {
 
-i64 whole_ms(Duration span) { return span.value / milliseconds(1).value; }
-i64 max_drift_ms_over(Duration span) { return whole_ms(span) * kDriftPpmMax / 1'000'000; }
+i64 to_milliseconds(Duration span) { return span.value / milliseconds(1).value; }
+i64 max_drift_ms_over(Duration span) { return to_milliseconds(span) * kDriftPpmMax / 1'000'000; }
 /// The reading of a clock with maximum drift at simulator time `at`.
 i64 fastest_clock_reading_ms(Instant at) {
-  return whole_ms(at - Instant{}) + max_drift_ms_over(at - Instant{});
+  return to_milliseconds(at - Instant{}) + max_drift_ms_over(at - Instant{});
 }
 
 struct RequestedTtl {
@@ -48,7 +48,7 @@ std::map<u64, RequestedTtl> requested_ttls(const History& history) {
 
 void NoEarlyExpiry::observe(const StepView& view) {
   if (view.state == nullptr || view.node.value > kNodesMax) return;
-  const i64 true_time = kWorldEpochMs + whole_ms(view.at - Instant{});
+  const i64 true_time = kWorldEpochMs + to_milliseconds(view.at - Instant{});
   i64& error = clock_errors_ms_[view.node.value - 1];
   error = std::max(error, std::abs(view.wall.value - true_time));
   if (view.role != raft::Role::leader) return;
@@ -66,33 +66,33 @@ Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& opti
   constexpr i64 kToleranceMs = 10 + 5;  // documented tolerance plus rounding
   const i64 allowance_ms = kToleranceMs + 2 * majority_clock_error_ms_ +
                            max_drift_ms_over(options.heartbeat_interval * 80) +
-                           whole_ms(clock_jumps);
+                           to_milliseconds(clock_jumps);
   const std::map<u64, RequestedTtl> ttls = requested_ttls(run.history());
-  i64 lead_max_ms = INT64_MAX;  // how far a timestamp may lead the fastest clock
+  i64 allowed_ahead_ms = INT64_MAX;  // how far a timestamp may lead the fastest clock
   u64 ttl_entry_index = 0;
   u64 index = 0;
   for (const CommittedEntry& entry : run.log().entries()) {
     index += 1;
-    if (const i64 lead_ms = entry.time.value - fastest_clock_reading_ms(entry.applied_at);
-        lead_ms > lead_max_ms) {
+    if (const i64 ahead_ms = entry.time.value - fastest_clock_reading_ms(entry.applied_at);
+        ahead_ms > allowed_ahead_ms) {
       return violation_of(
           "no_early_expiry",
           fmt::format("entry {} set a TTL, and by entry {} the entry timestamps have advanced {} "
                       "ms more than allowed, so the key can expire early",
-                      ttl_entry_index, index, lead_ms - lead_max_ms));
+                      ttl_entry_index, index, ahead_ms - allowed_ahead_ms));
     }
     const auto ttl = ttls.find(entry.payload_hash);
     if (ttl == ttls.end()) continue;
-    if (entry.version < wire::ClockProbe::kSince) {
+    if (entry.version < wire::ClockProbe::kMinProtocolVersion) {
       checked.skip("no_early_expiry", SkipReason::older_release);
       continue;
     }
     checked.note("no_early_expiry");
     // The tolerance also includes 1% of the TTL.
-    const i64 lead_ms = entry.time.value - fastest_clock_reading_ms(ttl->second.at) +
-                        ttl->second.ms / 100 + allowance_ms;
-    if (lead_ms < lead_max_ms) ttl_entry_index = index;
-    lead_max_ms = std::min(lead_max_ms, lead_ms);
+    const i64 ahead_ms = entry.time.value - fastest_clock_reading_ms(ttl->second.at) +
+                         ttl->second.ms / 100 + allowance_ms;
+    if (ahead_ms < allowed_ahead_ms) ttl_entry_index = index;
+    allowed_ahead_ms = std::min(allowed_ahead_ms, ahead_ms);
   }
   return std::nullopt;
 }

@@ -37,7 +37,7 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
 
 /// Crashes and restarts the node, interrupting recovery up to twice. Returns the number of
 /// interrupted recoveries.
-u64 crash_and_start(Prng prng, IsolatedNode& isolated_node) {
+u64 crash_and_restart(Prng prng, IsolatedNode& isolated_node) {
   constexpr Unsynced kUnsyncedOutcomes[] = {Unsynced::drawn, Unsynced::drawn, Unsynced::lost,
                                             Unsynced::kept};
   constexpr u64 kRecoveryOperationsMax = 24;
@@ -74,9 +74,10 @@ std::string recovery_failure(const IsolatedNode& isolated_node, bool was_damaged
                      node.applied_index().value, node.raft()->commit_index().value);
 }
 
-std::string lost_durable_state(const World& world, const Host& host,
-                               const IsolatedNode& isolated_node,
-                               const RecoveryExpectations& expectations, RecoveryStage stage) {
+std::string describe_lost_durable_state(const World& world, const Host& host,
+                                        const IsolatedNode& isolated_node,
+                                        const RecoveryExpectations& expectations,
+                                        RecoveryStage stage) {
   const node::Node& node = isolated_node.node();
   if (node.raft() == nullptr) return "";
   StepView view;
@@ -113,7 +114,7 @@ std::string lost_durable_state(const World& world, const Host& host,
 
 /// If the node had no pending disk operations, its recovered state must equal its state before the
 /// crash. Describes the first difference, if any.
-std::string changed_node_state(const node::Node& before, const node::Node& after) {
+std::string describe_state_change(const node::Node& before, const node::Node& after) {
   if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_idle() ||
       before.store().durable_ticket() < before.store().ticket() ||
       before.applied_index() != after.applied_index()) {
@@ -159,8 +160,8 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 probe_seed,
     isolated_node.start();
     std::string failure = redundant_copy ? recovery_failure(isolated_node) : "";
     if (!failure.empty()) return failure;
-    return lost_durable_state(world, host, isolated_node, expectations,
-                              {probe_seed, kCorruptFileStage});
+    return describe_lost_durable_state(world, host, isolated_node, expectations,
+                                       {probe_seed, kCorruptFileStage});
   };
   std::string failure = failure_after_restart();
   if (failure.empty() && redundant_copy && supports_consistency_checks(host.node->options()) &&
@@ -200,8 +201,8 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
   expectations.checked.add_work(isolated_node.work());
   std::string failure = must_start_despite_damage ? recovery_failure(isolated_node, true) : "";
   if (failure.empty()) {
-    failure = lost_durable_state(world, host, isolated_node, expectations,
-                                 {probe_seed, kCorruptFileStage});
+    failure = describe_lost_durable_state(world, host, isolated_node, expectations,
+                                          {probe_seed, kCorruptFileStage});
   }
   return unnoticed_damage_violation(world, host, failure, damage);
 }
@@ -230,15 +231,15 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
                                     "disk had no faults after {}",
                                     id.value, text_of(Instant{world.now().value})));
   }
-  const u64 extra_crashes = crash_and_start(Prng{probe_seed, 1, 0}, isolated_node);
+  const u64 extra_crashes = crash_and_restart(Prng{probe_seed, 1, 0}, isolated_node);
   expectations.checked.add_work(isolated_node.work());
   std::string failure = recovery_failure(isolated_node);
   if (failure.empty()) {
-    failure = lost_durable_state(world, host, isolated_node, expectations,
-                                 {probe_seed, kPlainRecoveryStage});
+    failure = describe_lost_durable_state(world, host, isolated_node, expectations,
+                                          {probe_seed, kPlainRecoveryStage});
   }
   if (failure.empty() && !compacts_first) {
-    failure = changed_node_state(full_node(host), isolated_node.node());
+    failure = describe_state_change(full_node(host), isolated_node.node());
   }
   if (failure.empty()) {
     if (probe_seed % 3 == 2 && host.node->raft() != nullptr &&

@@ -69,13 +69,13 @@ bool IsolatedNode::step_disk() {
 
 bool IsolatedNode::run_until_compacted(const Schedule& schedule, bool requests_compaction) {
   node_ = full_node(host_);
-  for (ScheduledEvent pending : schedule.events_in_order()) {
+  for (ScheduledEvent pending_event : schedule.events_in_order()) {
     const bool is_for_this_node =
-        pending.node == host_.id.value && pending.incarnation == host_.starts;
-    pending.at = {};
-    if (is_for_this_node &&
-        (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done)) {
-      schedule_.push(pending);
+        pending_event.node == host_.id.value && pending_event.incarnation == host_.starts;
+    pending_event.at = {};
+    if (is_for_this_node && (pending_event.kind == EventKind::disk_done ||
+                             pending_event.kind == EventKind::read_done)) {
+      schedule_.push(pending_event);
     }
   }
   release_disk_holds();
@@ -84,7 +84,7 @@ bool IsolatedNode::run_until_compacted(const Schedule& schedule, bool requests_c
 }
 
 bool IsolatedNode::run_background_work() {
-  constexpr Duration kIdleMax = seconds(2);
+  constexpr Duration kNoProgressTimeout = seconds(2);
   Instant last_progress_at = now_.monotonic;
   for (u64 steps = 0; steps < kIsolatedStepsMax; ++steps) {
     // A halt is acceptable: a shutdown request or disk error may predate the copy.
@@ -95,7 +95,7 @@ bool IsolatedNode::run_background_work() {
     }
     if (effects_.deadline > now_.monotonic) {
       if (!node_.is_compacting()) return true;
-      if (effects_.deadline > last_progress_at + kIdleMax) return false;
+      if (effects_.deadline > last_progress_at + kNoProgressTimeout) return false;
       now_.monotonic = effects_.deadline;
     }
     step(node::DeadlinePassed{});
@@ -116,8 +116,9 @@ void IsolatedNode::start(u64 operations_max) {
   std::vector<bitcask::FoundFile> files;
   disk_.list(files);
   step(node::Booted{prng_.next(), files,
-                    has_damaged_directory_ids(disk_) ? stored_directory_ids(disk_)
-                                                     : read_ids(host_, disk_, world_options_)});
+                    has_damaged_directory_ids(disk_)
+                        ? stored_directory_ids(disk_)
+                        : read_or_assign_directory_ids(host_, disk_, world_options_)});
   for (u64 steps = 0; steps < kIsolatedStepsMax && operations_max != 0 && !recovery_finished();
        ++steps) {
     if (!schedule_.empty()) {

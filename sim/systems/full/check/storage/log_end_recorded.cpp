@@ -46,7 +46,7 @@ void LogEndRecorded::Progress::track_batches(const StepView& view) {
 
 Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   const node::Node& node = full_node(host);
-  Progress& progress = nodes_[host.id];
+  Progress& progress = progress_by_node_[host.id];
   if (view.booted) progress = {};
   if (view.stop_requested) {
     progress.stop_deadline = view.clock + node::shutdown_timeout(node.options());

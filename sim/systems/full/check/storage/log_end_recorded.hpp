@@ -30,7 +30,7 @@ class LogEndRecorded {
 
     void track_batches(const StepView& view);
   };
-  std::map<NodeId, Progress> nodes_;
+  std::map<NodeId, Progress> progress_by_node_;
 };
 
 }  // namespace snowflk::sim

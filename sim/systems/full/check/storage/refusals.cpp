@@ -39,16 +39,18 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk&
 }
 
 /// A power loss during the first start can leave only one valid metadata file. If the manifest that
-/// it names is the file `lost`, and a newer manifest exists, recovery mistakes the metadata file
-/// for a stale copy (docs/build-on/FORMAT.md).
-bool loss_makes_metadata_appear_stale(bitcask::FileId lost, const Disk& disk) {
-  if (lost.kind != FileKind::manifest || !disk.has({lost.kind, lost.number + 1})) return false;
+/// it names is the file `lost_file_id`, and a newer manifest exists, recovery mistakes the metadata
+/// file for a stale copy (docs/build-on/FORMAT.md).
+bool loss_makes_metadata_appear_stale(bitcask::FileId lost_file_id, const Disk& disk) {
+  if (lost_file_id.kind != FileKind::manifest ||
+      !disk.has({lost_file_id.kind, lost_file_id.number + 1}))
+    return false;
   bitcask::MetaSlots slots;
   for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
     bitcask::read_meta_file(disk.bytes_at({FileKind::meta, number}, 0, bitcask::kMetaBytes), number,
                             slots);
   }
-  return bitcask::choose_meta(slots).meta.manifest == lost.number &&
+  return bitcask::choose_meta(slots).meta.manifest == lost_file_id.number &&
          std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
 }
 

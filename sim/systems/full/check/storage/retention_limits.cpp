@@ -24,9 +24,10 @@ Violation retention_violation(const StepView& view, std::string_view description
 
 bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
   if (file.kind == bitcask::FileKind::segment) {
-    return std::ranges::none_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
-      return row.segment == file.number && row.is_obsolete_segment;
-    });
+    return std::ranges::none_of(
+        manifest.segments, [&](const bitcask::ManifestSegment& manifest_segment) {
+          return manifest_segment.segment == file.number && manifest_segment.is_obsolete_segment;
+        });
   }
   const auto& listed = file.kind == bitcask::FileKind::merged ? manifest.merged : manifest.hints;
   return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) != 0;
@@ -44,7 +45,7 @@ Finding RetentionLimits::observe(const StepView& view) {
   for_each_event(
       view,
       [&](const node::Started&) {
-        member.sent_snapshot = {};
+        member.sent_snapshot_size = {};
         member.has_dropped_data = false;
       },
       [&](const node::DataDropped&) { dropped_data = true; },
@@ -67,15 +68,17 @@ Finding RetentionLimits::observe(const StepView& view) {
   const LogIndex sending_index = node.snapshot_sender().index();
   if (sending_index != member.sending_snapshot_index && sending_index != LogIndex{}) {
     u64 non_log_bytes = 0;
-    u64 log = 0;
-    for (const auto& row : store.durable_manifest().segments) {
-      if (!row.is_obsolete_segment) (row.compacted ? non_log_bytes : log) += row.bytes;
+    u64 log_bytes = 0;
+    for (const auto& manifest_segment : store.durable_manifest().segments) {
+      if (!manifest_segment.is_obsolete_segment)
+        (manifest_segment.compacted ? non_log_bytes : log_bytes) += manifest_segment.bytes;
     }
     for (const auto& file : store.durable_manifest().merged) non_log_bytes += file.bytes;
     for (const auto& hint : store.durable_manifest().hints) non_log_bytes += hint.bytes;
-    member.sent_snapshot = {
-        .segments = std::max(member.sent_snapshot.segments, non_log_bytes / store.segment_bytes()),
-        .bytes = std::max(member.sent_snapshot.bytes, non_log_bytes + log)};
+    member.sent_snapshot_size = {
+        .segments =
+            std::max(member.sent_snapshot_size.segments, non_log_bytes / store.segment_bytes()),
+        .bytes = std::max(member.sent_snapshot_size.bytes, non_log_bytes + log_bytes)};
   }
   member.sending_snapshot_index = sending_index;
   // Skip while a snapshot or merge is in progress, since it is about to free space.
@@ -95,13 +98,13 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
   view.mark_property_checked("kept_for_others");
   const std::size_t applied = node.store().compactable_segments(view.applied, 0);
-  const u64 segments_for_install = node.is_low_on_space() ? 0 : member.sent_snapshot.segments;
-  const u64 bound = kRetainedSegmentsMax + segments_for_install + kSealedSegmentSlack;
+  const u64 segments_for_install = node.is_low_on_space() ? 0 : member.sent_snapshot_size.segments;
+  const u64 segments_max = kRetainedSegmentsMax + segments_for_install + kSealedSegmentSlack;
   // Each restart seals a segment, and no snapshot is possible before an entry is applied.
-  if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
+  if (applied <= segments_max || view.applied == LogIndex{}) return std::nullopt;
   return retention_violation(
       view, fmt::format("{} segments of applied entries in its log, more than the limit of {}",
-                        applied, bound));
+                        applied, segments_max));
 }
 
 Finding RetentionLimits::check_files(const StepView& view, Member& member) {
@@ -117,14 +120,14 @@ Finding RetentionLimits::check_files(const StepView& view, Member& member) {
     // A newer merged file is not obsolete: it may be waiting for the next snapshot to list it.
     const bool is_older = file.number < manifest.hints.back().number;
     const bool has_data =
-        bitcask::is_numbered(file.kind) && file.kind != bitcask::FileKind::hint_copy;
+        bitcask::uses_shared_file_numbers(file.kind) && file.kind != bitcask::FileKind::hint_copy;
     if (has_data && is_older && !is_listed_in(manifest, file)) obsolete_bytes += size;
   }
-  if (obsolete_bytes <= member.sent_snapshot.bytes) return std::nullopt;
+  if (obsolete_bytes <= member.sent_snapshot_size.bytes) return std::nullopt;
   return retention_violation(
       view,
       fmt::format("{} obsolete bytes, but the snapshot that it sends justifies at most {} bytes",
-                  obsolete_bytes, member.sent_snapshot.bytes));
+                  obsolete_bytes, member.sent_snapshot_size.bytes));
 }
 
 /// A wire::FollowerBehind message with `held_index` set permits the follower to drop its data.
@@ -159,7 +162,7 @@ Finding RetentionLimits::check_data_drop(const StepView& view) const {
   const auto has_entry = [&](const Member& other) {
     return !other.has_dropped_data && other.highest_durable_index >= highest_commit_index;
   };
-  const auto holders = std::ranges::count_if(members_, has_entry);
+  const auto holder_count = std::ranges::count_if(members_, has_entry);
   // Use the leader's configuration, which the lagging node may not have received yet.
   if (latest_config_.configuration.ids().empty() ||
       latest_config_.configuration.holds_for_majority([&](NodeId id) {
@@ -171,7 +174,7 @@ Finding RetentionLimits::check_data_drop(const StepView& view) const {
       "drop_leaves_majority",
       fmt::format("node {} drops its data, and only {} others have entry {}, which is not a "
                   "majority (seen at {})",
-                  view.node.value, holders, highest_commit_index.value, text_of(view.at)));
+                  view.node.value, holder_count, highest_commit_index.value, text_of(view.at)));
 }
 
 }  // namespace snowflk::sim

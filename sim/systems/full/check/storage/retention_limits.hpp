@@ -22,7 +22,7 @@ class RetentionLimits {
     u64 bytes = 0;     // size of all files in the manifest
   };
   struct Member {
-    SnapshotSize sent_snapshot;
+    SnapshotSize sent_snapshot_size;
     LogIndex sending_snapshot_index;  // index of the snapshot being sent, or 0
     std::size_t files = 0;            // file count at the last check
     LogIndex highest_commit_index;    // highest commit index so far

@@ -15,15 +15,16 @@ bool manifest_lists_file(const bitcask::Manifest& manifest, bitcask::FileId file
   if (file.kind == bitcask::FileKind::merged) {
     return std::ranges::count(manifest.merged, file.number, &bitcask::ManifestFile::number) != 0;
   }
-  return std::ranges::any_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
-    return row.segment == file.number && !row.is_obsolete_segment;
-  });
+  return std::ranges::any_of(
+      manifest.segments, [&](const bitcask::ManifestSegment& manifest_segment) {
+        return manifest_segment.segment == file.number && !manifest_segment.is_obsolete_segment;
+      });
 }
 
 /// Only large records are checked for duplicate hint entries. A small record's entry is
 /// legitimately written again once the node has learned its size.
-bool is_large_record(u64 slot) {
-  const auto location = bitcask::RecordLocation::unpack(slot);
+bool is_large_record(u64 packed_location) {
+  const auto location = bitcask::RecordLocation::unpack(packed_location);
   return location != bitcask::kCorruptValueLocation &&
          location.length > bitcask::RecordLocation::kUnsizedLength;
 }
@@ -36,7 +37,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
     const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
     const std::vector<std::byte> bytes = disk.bytes_at(file, 0, hint.bytes);
     bitcask::HintDecoder decoder{hint.number};
-    const auto apply_hint_row = [&](Bytes key, u64 location) {
+    const auto apply_hint_entry = [&](Bytes key, u64 location) {
       const auto previous_location =
           location == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, location);
       // The first hint file may repeat an entry if a keydir table was split during the write.
@@ -45,7 +46,8 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
         file_with_duplicate = file;
       }
     };
-    const bool is_complete = decoder.feed(bytes, apply_hint_row, [](Bytes) {}) && decoder.at_end();
+    const bool is_complete =
+        decoder.feed(bytes, apply_hint_entry, [](Bytes) {}) && decoder.at_end();
     if (!is_complete || disk.is_unsynced(file, 0)) {
       return file_name(file) + " is incomplete or not durable";
     }
@@ -59,8 +61,8 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
            " has a duplicate entry for a key, so a snapshot transfer would send that record twice";
   }
   std::string defect;
-  keys.for_each([&](Bytes, u64 slot) {
-    const auto location = bitcask::RecordLocation::unpack(slot);
+  keys.for_each([&](Bytes, u64 packed_location) {
+    const auto location = bitcask::RecordLocation::unpack(packed_location);
     const bitcask::FileId file = bitcask::data_file(location.segment);
     if (location == bitcask::kCorruptValueLocation) return;
     if (!manifest_lists_file(manifest, file)) {

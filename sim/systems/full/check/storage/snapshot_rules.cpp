@@ -96,8 +96,8 @@ Finding SnapshotRules::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
     if (Finding finding = check_snapshot_reply(view, send.frame)) return finding;
   }
-  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
-  RetentionState& retention = nodes_[view.node.value - 1];
+  if (retention_states_.size() < view.node.value) retention_states_.resize(view.node.value);
+  RetentionState& retention = retention_states_[view.node.value - 1];
   if (Finding found = view.events.empty() ? std::nullopt : check_snapshot_events(view, retention)) {
     return found;
   }
@@ -117,9 +117,10 @@ Finding SnapshotRules::check_snapshot_events(const StepView& view, RetentionStat
       [&](const node::SnapshotTaken&) { snapshot_taken = true; });
   if (!snapshot_taken) return std::nullopt;
   view.mark_property_checked("log_as_listed");
-  const auto listed_log_segments = std::ranges::count_if(
-      store.manifest().segments,
-      [](const auto& row) { return !row.compacted && !row.is_obsolete_segment; });
+  const auto listed_log_segments =
+      std::ranges::count_if(store.manifest().segments, [](const auto& manifest_segment) {
+        return !manifest_segment.compacted && !manifest_segment.is_obsolete_segment;
+      });
   if (store.sealed_segments() >= static_cast<std::size_t>(listed_log_segments)) {
     return snapshot_rule_violation(
         view, "log_as_listed",

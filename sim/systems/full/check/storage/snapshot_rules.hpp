@@ -29,7 +29,7 @@ class SnapshotRules {
   static Finding check_snapshot_events(const StepView& view, RetentionState& retention);
   static Finding check_log_kept_for_followers(const StepView& view, RetentionState& retention);
 
-  std::vector<RetentionState> nodes_;
+  std::vector<RetentionState> retention_states_;
 };
 
 /// Checks that a node reports a corrupt hint file only if the backup copy is unusable too.

@@ -1,4 +1,4 @@
-#include "sim/systems/light/stable_storage.hpp"
+#include "sim/systems/in_memory/stable_storage.hpp"
 
 #include <algorithm>
 #include <iterator>

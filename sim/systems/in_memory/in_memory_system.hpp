@@ -7,7 +7,7 @@
 
 namespace snowflk::sim {
 
-class LightSystem : public System {
+class InMemorySystem : public System {
  public:
   [[nodiscard]] std::optional<Mode> fixed_mode() const override;
   [[nodiscard]] bool can_replicate(const machine::Type& type) const override {

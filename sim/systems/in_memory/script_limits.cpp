@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
-#include "sim/systems/light/light_system.hpp"
+#include "sim/systems/in_memory/in_memory_system.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-constexpr auto kLightVerbs = [] {
+constexpr auto kInMemoryVerbs = [] {
   using enum scenario::Verb;
   return std::array{none,
                     run,
@@ -53,7 +53,7 @@ constexpr auto kLightVerbs = [] {
 
 /// Returns the step's JSON key (or fault name) that only full nodes support, or "".
 std::string_view full_node_only_key(const scenario::Step& step) {
-  if (std::ranges::count(kLightVerbs, step.verb) == 0) return name_of(step.verb);
+  if (std::ranges::count(kInMemoryVerbs, step.verb) == 0) return name_of(step.verb);
   if (step.verb == scenario::Verb::finish &&
       !step.args<scenario::FinishDiskOpArgs>().error.empty()) {
     return "error";
@@ -80,12 +80,12 @@ std::string full_nodes_required_error(std::string_view key) {
 
 }  // namespace
 
-std::string LightSystem::unsupported_key(std::string_view key) const {
+std::string InMemorySystem::unsupported_key(std::string_view key) const {
   return key == "snapshot" ? full_nodes_required_error(key) : "";
 }
 
-std::string LightSystem::unsupported_step(const scenario::Step& step,
-                                          const AnyProtocol* user_code) const {
+std::string InMemorySystem::unsupported_step(const scenario::Step& step,
+                                             const AnyProtocol* user_code) const {
   if (const auto key = full_node_only_key(step); !key.empty()) {
     return full_nodes_required_error(key);
   }
@@ -93,7 +93,7 @@ std::string LightSystem::unsupported_step(const scenario::Step& step,
   return unsupported_command(step.args<scenario::RequestArgs>().words(), user_code);
 }
 
-std::string LightSystem::unsupported_expectation(
+std::string InMemorySystem::unsupported_expectation(
     const scenario::ScenarioExpectation& expectation) const {
   using enum scenario::ExpectationKind;
   if (std::ranges::count(std::array{members, voters, joint, leases}, expectation.subject) == 0) {
@@ -102,7 +102,7 @@ std::string LightSystem::unsupported_expectation(
   return full_nodes_required_error(name_of(expectation.subject));
 }
 
-std::vector<std::byte> LightSystem::encode_or_empty(std::span<const std::string_view> words) {
+std::vector<std::byte> InMemorySystem::encode_or_empty(std::span<const std::string_view> words) {
   std::vector<std::byte> command;
   if (!kv::encode_command(words, command)) command.clear();
   return command;

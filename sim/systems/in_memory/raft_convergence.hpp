@@ -7,7 +7,7 @@ namespace snowflk::sim::scenario {
 
 /// Checks that the cluster elects a leader, passes `check_serving`, and keeps that leader. Returns
 /// false on a violation.
-bool light_raft_converges(RunState& run, VirtualTime limit,
-                          bool (*check_serving)(RunState&, VirtualTime));
+bool in_memory_raft_converges(RunState& run, VirtualTime limit,
+                              bool (*check_serving)(RunState&, VirtualTime));
 
 }  // namespace snowflk::sim::scenario

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "core/node/outbox/effects_writer.hpp"
-#include "sim/systems/light/stable_storage.hpp"
+#include "sim/systems/in_memory/stable_storage.hpp"
 
 namespace snowflk::sim {
 
-struct LightStep {
+struct InMemoryStep {
   Instant now;
   const node::Options& options;
   StableStorage& storage;

@@ -1,4 +1,4 @@
-#include "sim/systems/light/light_system.hpp"
+#include "sim/systems/in_memory/in_memory_system.hpp"
 
 #include <algorithm>
 
@@ -15,7 +15,7 @@ namespace {
 template <class Group>
 void find_difference(const Group& requested, const Group& supported, std::string& differing_key) {
   std::string_view name;
-  with_fields<Group>([&](const auto&... field) {
+  apply_to_fields<Group>([&](const auto&... field) {
     ((name = requested.*field.member != supported.*field.member ? field.name : name), ...);
   });
   if (name.ends_with("_ns") || name.ends_with("_ppm")) name = name.substr(0, name.rfind('_'));
@@ -24,14 +24,14 @@ void find_difference(const Group& requested, const Group& supported, std::string
 
 }  // namespace
 
-std::optional<Mode> LightSystem::fixed_mode() const {
+std::optional<Mode> InMemorySystem::fixed_mode() const {
   for (const SimModeSpec& row : kSimModeSpecs) {
     if (&row.system() == this) return mode_named(row.name);
   }
   return Mode::protocol;  // User-supplied nodes always run in protocol mode.
 }
 
-void LightSystem::restrict_options(WorldOptions& options) const {
+void InMemorySystem::restrict_options(WorldOptions& options) const {
   options.versions.clear();
   options.disk = {.write_mean = options.disk.write_mean,
                   .sync_mean = options.disk.sync_mean,
@@ -51,7 +51,7 @@ void LightSystem::restrict_options(WorldOptions& options) const {
   node.founders = node.randomized_settings_ppm = node.crash_probe_budget_ppm = 0;
 }
 
-std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& options) const {
+std::optional<std::string> InMemorySystem::unsupported_option(const WorldOptions& options) const {
   const kv::Service& service = kv::service_of(options.type);
   if (service.type() != nullptr) {
     return fmt::format("Raft-only nodes cannot replicate {}: that needs full nodes",
@@ -74,13 +74,14 @@ std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& o
                      options.user_code != nullptr ? options.user_code->name : "Raft-only nodes");
 }
 
-bool LightSystem::ignores_option(std::string_view name) const {
+bool InMemorySystem::ignores_option(std::string_view name) const {
   constexpr std::array kFullNodeOnlyOptions{"read",    "full",  "park", "request",
                                             "segment", "batch", "cache"};
   return std::ranges::count(kFullNodeOnlyOptions, name) != 0;
 }
 
-void LightSystem::repair_mutated_options(const WorldOptions& before, WorldOptions& options) const {
+void InMemorySystem::repair_mutated_options(const WorldOptions& before,
+                                            WorldOptions& options) const {
   // Keep the timeouts unchanged, because a user's Raft may hard-code them.
   options.node.election_timeout_min = before.node.election_timeout_min;
   options.node.election_timeout_max = before.node.election_timeout_max;
@@ -90,7 +91,7 @@ void LightSystem::repair_mutated_options(const WorldOptions& before, WorldOption
   restrict_options(options);
 }
 
-void LightSystem::route_clients(World& world) const {
+void InMemorySystem::route_clients(World& world) const {
   u32 leaders = 0;
   for (const Host& node_host : world.supervisor().hosts()) {
     const auto raft = node_host.node->view();
@@ -101,18 +102,18 @@ void LightSystem::route_clients(World& world) const {
   world.clients().route_writes_to(leaders);
 }
 
-bool LightSystem::can_crash_at_effect(std::string_view effect) const {
+bool InMemorySystem::can_crash_at_effect(std::string_view effect) const {
   return effect == "sync" || effect.starts_with("request_vote") ||
          effect.starts_with("append_entries");
 }
 
 // Excludes full and stalled disks, which in-memory nodes cannot detect.
-std::vector<FaultyNode> LightSystem::choose_permanent_faults(World& world) const {
+std::vector<FaultyNode> InMemorySystem::choose_permanent_faults(World& world) const {
   return choose_faulty_minority(world, {PermanentFault::disk_full, PermanentFault::disk_stalled});
 }
 
 // In-memory nodes run much faster than full nodes, so searches can afford more runs.
-SearchTuning LightSystem::tuning() const {
+SearchTuning InMemorySystem::tuning() const {
   return {.has_option_profiles = false,
           .steps_per_work_unit = 3,
           .seeds_per_reduction = 400,

@@ -6,14 +6,14 @@
 #include <array>
 
 #include "sim/state/walk.hpp"
-#include "sim/systems/light/registers.hpp"
+#include "sim/systems/in_memory/registers.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim {
 
-class LightNode : public SimNode {
+class InMemoryNode : public SimNode {
  public:
-  LightNode(const WorldOptions& world, NodeId id)
+  InMemoryNode(const WorldOptions& world, NodeId id)
       : options_(node_options(world, id)), storage_(world, id) {}
 
   void fork(u64 number) override { storage_.fork(number); }
@@ -42,19 +42,19 @@ class LightNode : public SimNode {
   }
 
  protected:
-  virtual void start(const LightStep& step, Incarnation incarnation, u64 entropy) = 0;
-  virtual void on_frame(const LightStep& step, const node::FrameReceived& input) = 0;
-  virtual void on_deadline(const LightStep& step) = 0;
-  virtual void on_request(const LightStep& step, const node::ClientRequest& request) = 0;
-  virtual void on_campaign(const LightStep& /*step*/) {}
+  virtual void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) = 0;
+  virtual void on_frame(const InMemoryStep& step, const node::FrameReceived& input) = 0;
+  virtual void on_deadline(const InMemoryStep& step) = 0;
+  virtual void on_request(const InMemoryStep& step, const node::ClientRequest& request) = 0;
+  virtual void on_campaign(const InMemoryStep& /*step*/) {}
   /// Called at the end of each step. Returns the next timer deadline.
-  virtual Instant finish_step(const LightStep& step) = 0;
+  virtual Instant finish_step(const InMemoryStep& step) = 0;
 
   /// Rejects the write unless this node is the leader. Otherwise calls `append`, and replies once
   /// the entry is applied. REQUIRES: view() has a value.
-  void propose(const LightStep& step, const node::ClientRequest& request,
+  void propose(const InMemoryStep& step, const node::ClientRequest& request,
                const std::function<void()>& append);
-  [[nodiscard]] Registers& registers() { return registers_; }
+  [[nodiscard]] RegisterStateMachine& registers() { return registers_; }
 
   /// Visits the node's state, including `core`. Saved state digests depend on this order.
   void walk_with_core(state::Visitor& visitor, const auto& core) const {
@@ -71,7 +71,7 @@ class LightNode : public SimNode {
   StableStorage storage_;
   Incarnation incarnation_;
   std::vector<std::string> commands_;
-  Registers registers_;
+  RegisterStateMachine registers_;
   std::array<Instant, kNodesMax> last_frame_times_{};
   node::EffectsWriter writer_;
 };

@@ -1,10 +1,10 @@
-#include "sim/systems/light/stable_leader.hpp"
+#include "sim/systems/in_memory/stable_leader.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/in_memory/in_memory_node.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -30,7 +30,7 @@ NodeId find_deposing_node(const World& world, NodeId leader, Term term) {
 
 }  // namespace
 
-bool leader_must_stay(const World& world, EventId fault_free_since) {
+bool leader_must_remain_stable(const World& world, EventId fault_free_since) {
   // A node that can send but not receive may still disrupt the leader.
   const bool all_can_receive = std::ranges::none_of(world.nodes(), [&](NodeId id) {
     return world.host(id).permanent_fault == PermanentFault::deaf;
@@ -44,7 +44,7 @@ Finding check_stable_leader(const World& world, NodeId leader, Term term) {
   const Host& host = world.host(deposing_node);
   const Duration time_since_contact =
       host.clock.monotonic(world.now()) -
-      dynamic_cast<const LightNode&>(*host.node).last_frame_time_from(leader);
+      dynamic_cast<const InMemoryNode&>(*host.node).last_frame_time_from(leader);
   const std::string cause_text =
       deposing_node == leader
           ? "it gave up its leadership"

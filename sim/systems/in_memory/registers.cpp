@@ -1,4 +1,4 @@
-#include "sim/systems/light/registers.hpp"
+#include "sim/systems/in_memory/registers.hpp"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@ namespace snowflk::sim {
 namespace {
 
 template <class Write>
-void reply_to(const LightStep& step, Registers::Requester reply_target, Write write) {
+void reply_to(const InMemoryStep& step, RegisterStateMachine::Requester reply_target, Write write) {
   step.writer.reply(step.effects, reply_target.client, reply_target.request,
                     [&](std::vector<std::byte>& out) { write(machine::ReplyWriter{out}); });
 }
@@ -25,12 +25,13 @@ std::optional<RegisterCall> parse_register_call(Bytes command) {
   return call;
 }
 
-void Registers::refuse(const LightStep& step, Requester reply_target, std::string_view text,
-                       machine::ErrorKind kind) {
+void RegisterStateMachine::refuse(const InMemoryStep& step, Requester reply_target,
+                                  std::string_view text, machine::ErrorKind kind) {
   reply_to(step, reply_target, [&](machine::ReplyWriter reply) { reply.error(kind, text); });
 }
 
-void Registers::on_read_outcome(const LightStep& step, const raft::ReadOutcome& outcome) {
+void RegisterStateMachine::on_read_outcome(const InMemoryStep& step,
+                                           const raft::ReadOutcome& outcome) {
   const auto read = std::ranges::find(reads_, outcome.read, &Read::id);
   if (read == reads_.end() || read->index) return;
   read->index = outcome.index;
@@ -39,7 +40,7 @@ void Registers::on_read_outcome(const LightStep& step, const raft::ReadOutcome& 
   reads_.erase(read);
 }
 
-void Registers::apply_next(const LightStep& step, const raft::Log& log) {
+void RegisterStateMachine::apply_next(const InMemoryStep& step, const raft::Log& log) {
   const std::string& command = step.commands[applied_.value];
   applied_ = applied_.next();
   const Term term = log.term_at(applied_);
@@ -70,7 +71,7 @@ void Registers::apply_next(const LightStep& step, const raft::Log& log) {
   proposals_.erase(matching_proposal);
 }
 
-void Registers::answer_reads(const LightStep& step) {
+void RegisterStateMachine::answer_reads(const InMemoryStep& step) {
   const auto is_ready = [&](const Read& read) { return read.index && *read.index <= applied_; };
   for (const Read& read : reads_) {
     if (is_ready(read)) {

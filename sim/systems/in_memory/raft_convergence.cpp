@@ -1,7 +1,7 @@
-#include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/in_memory/raft_convergence.hpp"
 
 #include "sim/check/convergence/participants.hpp"
-#include "sim/systems/light/stable_leader.hpp"
+#include "sim/systems/in_memory/stable_leader.hpp"
 #include "sim/systems/raft/await_quiescence.hpp"
 
 namespace snowflk::sim::scenario {
@@ -10,7 +10,7 @@ namespace {
 bool check_leader_stays(RunState& run, EventId fault_free_since) {
   constexpr i64 kObservedElectionTimeouts = 4;
   const World& world = run.world;
-  if (!leader_must_stay(world, fault_free_since)) {
+  if (!leader_must_remain_stable(world, fault_free_since)) {
     run.checks->checked().skip("stable_leader", SkipReason::other_faults);
     return true;
   }
@@ -66,8 +66,8 @@ bool await_stable_leader(RunState& run, VirtualTime limit) {
 
 }  // namespace
 
-bool light_raft_converges(RunState& run, VirtualTime limit,
-                          bool (*check_serving)(RunState&, VirtualTime)) {
+bool in_memory_raft_converges(RunState& run, VirtualTime limit,
+                              bool (*check_serving)(RunState&, VirtualTime)) {
   const WorldOptions& options = run.world.options();
   minimize_latency(run.change());
   run.change().cap_client_think_time(options.node.heartbeat_interval);

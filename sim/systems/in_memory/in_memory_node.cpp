@@ -1,4 +1,4 @@
-#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/in_memory/in_memory_node.hpp"
 
 #include <algorithm>
 
@@ -6,17 +6,17 @@
 
 namespace snowflk::sim {
 
-void LightNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& /*triggers*/) {
+void InMemoryNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& /*triggers*/) {
   storage_.crash(unsynced, host.disk.in_flight_at_crash() != 0);
 }
 
-void LightNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
+void InMemoryNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   effects.sends.clear();
   effects.replies.clear();
   effects.disk.clear();
   effects.arena.clear();
   effects.events.clear();
-  const LightStep step{now.monotonic, options_, storage_, commands_, writer_, effects};
+  const InMemoryStep step{now.monotonic, options_, storage_, commands_, writer_, effects};
   if (const auto* frame = std::get_if<node::FrameReceived>(&input)) {
     last_frame_times_[frame->from.value - 1] = step.now;
     on_frame(step, *frame);
@@ -40,22 +40,23 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
 }
 
 // Followers do not forward writes: clients send them to a node that claims to be the leader.
-void LightNode::propose(const LightStep& step, const node::ClientRequest& request,
-                        const std::function<void()>& append) {
-  const Registers::Requester requester{.client = request.client, .request = request.request};
+void InMemoryNode::propose(const InMemoryStep& step, const node::ClientRequest& request,
+                           const std::function<void()>& append) {
+  const RegisterStateMachine::Requester requester{.client = request.client,
+                                                  .request = request.request};
   const RaftView view_before = view().value();
   if (view_before.role != raft::Role::leader) {
-    return Registers::refuse(step, requester, "NOTLEADER this node does not lead");
+    return RegisterStateMachine::refuse(step, requester, "NOTLEADER this node does not lead");
   }
   const LogIndex last_index_before = view_before.log->last_index();
   const std::string_view command = as_text(request.command);
   append();
   const bool in_log = commands_.size() > last_index_before.value && commands_.back() == command;
-  registers_.wait(Registers::Proposal{requester, std::string{command}, view_before.term,
-                                      last_index_before, in_log});
+  registers_.wait(RegisterStateMachine::Proposal{requester, std::string{command}, view_before.term,
+                                                 last_index_before, in_log});
 }
 
-void LightNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
+void InMemoryNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     if (get_event_if<raft::BecameLeader>(event) != nullptr) {
       world.clients().wake_writers(world.schedule());
@@ -65,14 +66,14 @@ void LightNode::on_events(World& world, Host& host, std::span<const node::Event>
   }
 }
 
-NodeStatus LightNode::status() const {
+NodeStatus InMemoryNode::status() const {
   const auto state = view();
   return {.applied = applied_index(),
           .durable = state ? std::min(state->log->last_index(), durable_index()) : LogIndex{},
           .keys = registers_.values().size()};
 }
 
-std::vector<PrintableKey> LightNode::keys(const Disk& /*disk*/, u32 max_keys) const {
+std::vector<PrintableKey> InMemoryNode::keys(const Disk& /*disk*/, u32 max_keys) const {
   std::vector<PrintableKey> printable_keys;
   if (registers_.values().size() > max_keys) return printable_keys;
   for (const auto& [name, value] : registers_.values()) {
@@ -81,13 +82,13 @@ std::vector<PrintableKey> LightNode::keys(const Disk& /*disk*/, u32 max_keys) co
   return printable_keys;
 }
 
-std::optional<std::optional<std::string>> LightNode::value_of(const Disk& /*disk*/,
-                                                              std::string_view key) const {
+std::optional<std::optional<std::string>> InMemoryNode::value_of(const Disk& /*disk*/,
+                                                                 std::string_view key) const {
   const auto found = registers_.values().find(std::string{key});
   return found == registers_.values().end() ? std::nullopt : std::optional{found->second};
 }
 
-std::vector<std::byte> LightNode::command_at(const Disk& /*disk*/, LogIndex index) const {
+std::vector<std::byte> InMemoryNode::command_at(const Disk& /*disk*/, LogIndex index) const {
   const Bytes command = as_bytes(commands_[index.value - 1]);
   return {command.begin(), command.end()};
 }

@@ -10,7 +10,7 @@
 
 #include "core/machine/reply.hpp"
 #include "sim/base/raft_view.hpp"
-#include "sim/systems/light/light_step.hpp"
+#include "sim/systems/in_memory/in_memory_step.hpp"
 
 namespace snowflk::sim {
 
@@ -22,7 +22,7 @@ struct RegisterCall {
 /// Returns nullopt unless `command` is a GET or a plain SET.
 std::optional<RegisterCall> parse_register_call(Bytes command);
 
-class Registers {
+class RegisterStateMachine {
  public:
   struct Requester {
     node::ClientId client;
@@ -46,13 +46,13 @@ class Registers {
     SNOWFLK_STATE(reply_target, key, id, deadline, index);
   };
 
-  static void refuse(const LightStep& step, Requester reply_target, std::string_view text,
+  static void refuse(const InMemoryStep& step, Requester reply_target, std::string_view text,
                      machine::ErrorKind kind = machine::ErrorKind::refused);
   void wait(Proposal proposal) { proposals_.push_back(std::move(proposal)); }
   void wait(Read read) { reads_.push_back(std::move(read)); }
-  void on_read_outcome(const LightStep& step, const raft::ReadOutcome& outcome);
+  void on_read_outcome(const InMemoryStep& step, const raft::ReadOutcome& outcome);
   /// Applies all committed entries, and replies to the requests that are now complete.
-  void advance(const LightStep& step, const RaftView& raft) {
+  void advance(const InMemoryStep& step, const RaftView& raft) {
     while (applied_ < raft.commit) apply_next(step, *raft.log);
     if (!reads_.empty()) answer_reads(step);
   }
@@ -64,8 +64,8 @@ class Registers {
   [[nodiscard]] const auto& values() const { return values_; }
 
  private:
-  void apply_next(const LightStep& step, const raft::Log& log);
-  void answer_reads(const LightStep& step);
+  void apply_next(const InMemoryStep& step, const raft::Log& log);
+  void answer_reads(const InMemoryStep& step);
 
   LogIndex applied_;
   u64 digest_ = 0;
