@@ -124,7 +124,7 @@ void on_user_watchdog_tick(int) {
                                crash_handler_state().running.upgrade_target_version != 0 ||
                                sim::UserHook::running().place != nullptr;
   const u64 callbacks_started =
-      crash_handler_state().running.callbacks_started + sim::UserHook::running().callbacks_started;
+      crash_handler_state().running.begun + sim::UserHook::running().callbacks_started;
   const bool is_same_call =
       std::exchange(previous_call_count, callbacks_started) == callbacks_started && is_in_user_code;
   ticks_in_same_call = is_same_call ? ticks_in_same_call + 1 : 0;

@@ -42,6 +42,23 @@ TEST_CASE("only the failed stage of a probe is added to the HTML report") {
   CHECK(!page.contains("stage-3"));
 }
 
+TEST_CASE("a probe that is found to have failed only later is shown at the stage that is named") {
+  const auto file = *scenario::parse(R"({"story": "S.", "script": [{"until": "leader"}]})");
+  ReportCollector columns{file, file.nodes};
+  scenario::RunState run{file, run_options(file, 1), &columns};
+  REQUIRE(execute_script(run));
+  const auto probe = [](const World& world, Checks&, ProbeTrace* trace) {
+    for (const char* stage : {"stage-1", "stage-2"}) trace->begin_stage(world, stage);
+    return Finding{};
+  };
+  run.violation = violation_of("model_agrees", "it is wrong");
+  run.checks->set_failed_probe({probe, run.world.counters().events, "it is wrong", 1});
+  finish(run);
+  const std::string page = columns.finish(R"("story":"")");
+  CHECK(page.contains("stage-1"));
+  CHECK(!page.contains("stage-2"));
+}
+
 TEST_CASE("the HTML report shows the crash and recovery of a copy of one node") {
   const auto page = report_after_probe([](const World& world, Checks&, ProbeTrace* trace) {
     const NodeId id{1};

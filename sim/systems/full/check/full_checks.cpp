@@ -76,7 +76,7 @@ class FullChecks final : public CoreRaftChecks {
   }
   void probe_step(const World& world, const StepView& view);
   [[nodiscard]] Probe crash_recovery_probe(NodeId id, u64 probe_seed) const;
-  void compare_samples(const World& world, const SessionlessRun& sessionless_run);
+  void compare_samples(const SessionlessRun& sessionless_run);
   void probe_power_cut(const World& world, NodeId id, u64 variant);
   void compare_states(const World& world, const SessionlessRun& sessionless_run);
   Finding compare_keydirs(const World& world, const SessionlessRun& sessionless_run);
@@ -206,7 +206,7 @@ void FullChecks::run_crash_recovery_probes(const World& world) {
 }
 
 /// A probe only takes samples, so it is known to have failed only when they are compared.
-void FullChecks::compare_samples(const World& world, const SessionlessRun& sessionless_run) {
+void FullChecks::compare_samples(const SessionlessRun& sessionless_run) {
   Finding finding =
       reference_model_checker_.check(sessionless_run, preloaded_entry_count_, checked());
   if (const auto stage = reference_model_checker_.failed_probe();
@@ -227,7 +227,7 @@ void FullChecks::compare_states(const World& world, const SessionlessRun& sessio
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
     record_finding(compare_keydirs(world, sessionless_run));
-    return compare_samples(world, sessionless_run);
+    return compare_samples(sessionless_run);
   }
   checked().note("equal_states");
   record_finding(compare_typed_states(world, sessionless_run));

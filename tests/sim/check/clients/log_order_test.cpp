@@ -229,6 +229,18 @@ TEST_CASE("a lost write is reported before its consequences") {
                         "linearizable: process 1: SET x 1 -> OK") != std::string::npos);
 }
 
+TEST_CASE("a violation names the operation with the wrong reply, for the failure report") {
+  Run run;
+  run.done(1, "SET x 1", "OK");
+  run.done(1, "SET x 2", "OK");
+  const OperationId stale_read = run.h.invoke(2, "GET x");
+  run.h.ok(stale_read, "1");
+  run.done(1, "SET y 1", "OK");
+  const Finding finding = check_against_log(run.h.history(), run.log, 0);
+  REQUIRE(finding);
+  CHECK(finding->site.operations == std::vector{stale_read});
+}
+
 TEST_CASE("if the checkers disagree, both verdicts are reported") {
   Run twice;  // no client can notice
   twice.done(1, "SET x 1", "OK");
