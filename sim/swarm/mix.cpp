@@ -86,8 +86,9 @@ void draw_fault_free_world(GeneratorState& state) {
   if (state.is_fault_free) state.options = with_faults_disabled(state.options);
 }
 
-/// Worlds with a profile keep few other faults, because profiles need the cluster to make progress.
-/// Most other worlds keep all faults, because frequent leader changes cause log conflicts.
+/// A profile aims a world at one feature, such as snapshots. Such a world keeps few unrelated
+/// faults, because the cluster must make progress to reach that feature. Most other worlds keep all
+/// faults, because frequent leader changes cause log conflicts.
 void draw_fault_subset(GeneratorState& state) {
   Prng& prng = state.prng;
   constexpr u64 kEnabledShareInEighths[] = {2, 4, 8, 8, 8, 8};

@@ -8,7 +8,8 @@
 
 namespace snowflk::host::cli {
 
-// A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
+// A subcommand with a RequiredTarget is not offered in every program. For example, a program with a
+// user's Raft has no server, and the bundled scenarios expect our own Raft.
 Subcommands all_commands() {
   static constexpr Subcommand kAllCommands[] = {
       sim_command("list", add_sim_list, RequiredTarget::built_in_raft),

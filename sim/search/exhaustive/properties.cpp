@@ -22,8 +22,8 @@ bool has_entry(const ModelLog& log, u8 index, u8 entry) {
 }
 
 /// Accepts a majority of any configuration in effect from `index` on. The leader counted replicas
-/// under its latest one, which may follow the entry, and may have appended another in the same
-/// step.
+/// under its latest configuration, which may come after the entry in its log. In the same step, the
+/// leader may then have appended a further configuration.
 bool stored_on_majority(const ModelState& model_state, u8 nodes, const ModelLog& log, u8 index) {
   u32 replica_mask = 0;
   for (u32 node = 0; node < nodes; ++node) {

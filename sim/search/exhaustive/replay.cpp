@@ -97,7 +97,7 @@ std::string describe_action(const ReplayStep& step) {
   const char* verb = action.kind == ActionKind::lose_at_down_node      ? "loses"
                      : action.kind == ActionKind::drop                 ? "does not get"
                      : action.kind == ActionKind::duplicate            ? "gets a copy"
-                     : action.kind == ActionKind::deliver_out_of_order ? "gets out of order"
+                     : action.kind == ActionKind::deliver_out_of_order ? "gets a reordered message"
                                                                        : "gets";
   return fmt::format("n{} {}{} from n{}: {}", node, action.steps_down ? "steps down, and " : "",
                      verb, action.other + 1U, describe_message(message));

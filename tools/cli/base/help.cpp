@@ -102,6 +102,9 @@ void add_command_help_details(const Target& target, CLI::App& command) {
   if (help == nullptr) return;
   std::string footer = wrapped_help(command.get_footer());
   if (!footer.empty()) footer += "\n\n";
+  if (words.empty()) {
+    footer += "Pages such as docs/test/SWARM.md are in share/doc/snowflk of an installation.\n\n";
+  }
   command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
 }
 

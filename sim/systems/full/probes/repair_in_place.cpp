@@ -79,7 +79,7 @@ Finding corrupt_and_await_repair(ProbeWorld probe, NodeId id, const CorruptionTa
   probe.wait(seconds(1), [&] { return !world.is_up(id); });
   if (!probe.controls().corrupt_byte(id, target.file, target.offset)) return std::nullopt;
   probe.controls().restart(id);
-  probe.narrate(id, "the probe has flipped a bit on its disk, and starts it");
+  probe.narrate(id, "the probe has flipped a bit on this node's disk, and restarts the node");
   probe.wait(kRepairTimeMax, [&] { return probe.found_damage() || is_running(); });
   if (!target.key.empty() && !probe.found_damage()) {
     const std::vector<std::string_view> read{"GET", target.key};
