@@ -19,7 +19,8 @@ inline constexpr u32 kCrc32cPolynomial = 0x82f63b78;
 /// Portable implementation of crc32c() with lookup tables.
 [[nodiscard]] u32 crc32c_by_table(Bytes bytes, u32 seed = 0);
 
-/// Whether the CPU has the CRC32 instruction (SSE4.2), and PCLMULQDQ to combine partial CRCs.
+/// Whether the CPU has the CRC32 instruction. On x86 that means SSE4.2, and also PCLMULQDQ to
+/// combine partial CRCs.
 [[nodiscard]] bool has_crc32c_instruction();
 
 /// Implements crc32c() with the CRC32 instruction. REQUIRES: has_crc32c_instruction().

@@ -1,5 +1,5 @@
-// CRC32C with the instructions of x86 processors, and the choice between the implementations. Other
-// machines have only the lookup tables.
+// CRC32C with the instructions of x86 processors, and the choice between the implementations. ARM
+// has crc32c_arm.cpp, and other machines have only the lookup tables.
 //
 // A CRC is a remainder modulo P over GF(2), so the CRCs of parts are joined by shifting: the CRC of
 // `a` followed by n bytes is that of `a` times x^(8n). A product of two reflected words lies one
@@ -250,17 +250,18 @@ u32 crc32c_by_avx512(Bytes bytes, u32 seed) {
 
 namespace snowflk {
 
-bool has_crc32c_instruction() { return false; }
 bool has_crc32c_avx512() { return false; }
-
-u32 crc32c(Bytes bytes, u32 seed) { return crc32c_by_table(bytes, seed); }
-
-u32 crc32c_by_instruction(Bytes, u32) {
-  assert_failed("crc32c_by_instruction() requires an x86-64 CPU", __FILE__, __LINE__);
-}
 u32 crc32c_by_avx512(Bytes, u32) {
   assert_failed("crc32c_by_avx512() requires an x86-64 CPU", __FILE__, __LINE__);
 }
+
+#if !defined(__aarch64__)
+bool has_crc32c_instruction() { return false; }
+u32 crc32c(Bytes bytes, u32 seed) { return crc32c_by_table(bytes, seed); }
+u32 crc32c_by_instruction(Bytes, u32) {
+  assert_failed("crc32c_by_instruction() requires an x86-64 or ARM CPU", __FILE__, __LINE__);
+}
+#endif
 
 }  // namespace snowflk
 

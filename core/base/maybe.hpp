@@ -31,12 +31,18 @@ CoverageHandler set_coverage_handler(CoverageHandler handler);
 
 }  // namespace snowflk
 
+#if defined(__APPLE__)
+#define SNOWFLK_MARKS_SECTION "__DATA,snowflk_marks"  // Mach-O also names the segment.
+#else
+#define SNOWFLK_MARKS_SECTION "snowflk_marks"
+#endif
+
 /// Use only in .cpp files. In a header, each translation unit would get its own coverage point.
-#define SNOWFLK_MAYBE(condition)                                                            \
-  do {                                                                                      \
-    [[gnu::section("snowflk_marks"), gnu::used]] static const ::snowflk::Mark snowflk_mark{ \
-        #condition, __FILE__, __LINE__};                                                    \
-    if (::snowflk::detail::coverage_handler != nullptr) [[unlikely]] {                      \
-      ::snowflk::detail::coverage_handler(snowflk_mark, (condition));                       \
-    }                                                                                       \
+#define SNOWFLK_MAYBE(condition)                                                                  \
+  do {                                                                                            \
+    [[gnu::section(SNOWFLK_MARKS_SECTION), gnu::used]] static const ::snowflk::Mark snowflk_mark{ \
+        #condition, __FILE__, __LINE__};                                                          \
+    if (::snowflk::detail::coverage_handler != nullptr) [[unlikely]] {                            \
+      ::snowflk::detail::coverage_handler(snowflk_mark, (condition));                             \
+    }                                                                                             \
   } while (false)
