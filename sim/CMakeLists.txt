@@ -5,7 +5,7 @@ snowflk_need_json()
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS *.cpp)
 snowflk_take(host_sources sim_sources host)  # host/CMakeLists.txt builds these.
 if(NOT CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")  # WebAssembly has no processes.
-  snowflk_take(worker_sources host_sources host/workers)  # They implement base/workers.hpp.
+  snowflk_take(worker_sources host_sources host/os host/workers)  # for base/workers.hpp
 endif()
 
 # The thread sanitizer is for the server, and the simulator has one thread. So it gets exactly the

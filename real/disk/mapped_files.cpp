@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kMappingsMax = 4096;
 /// For longer ranges, one pread() is cheaper than a madvise() per page.
 constexpr u32 kMappedReadBytesMax = 8192;
+/// MADV_POPULATE_READ, which older headers lack. Linux rejects it before 5.14, and pread() is used.
+constexpr int kMadvisePopulateRead = 22;
 
 std::size_t page_bytes() {
   static const auto kBytes = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
@@ -50,7 +52,7 @@ std::optional<Bytes> MappedFiles::read(const bitcask::DiskRead& read, FileTable&
   for (std::size_t page = read.offset / size; page * size < end; ++page) {
     if (prefaulted_pages[page]) continue;
     // Prefault the page, so that a disk error fails this call instead of raising SIGBUS later.
-    if (::madvise(bytes.data() + page * size, size, MADV_POPULATE_READ) != 0) return std::nullopt;
+    if (::madvise(bytes.data() + page * size, size, kMadvisePopulateRead) != 0) return std::nullopt;
     prefaulted_pages[page] = true;
   }
   return bytes.first(end).subspan(read.offset);

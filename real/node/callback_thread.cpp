@@ -88,7 +88,7 @@ void CallbackThread::SharedQueueState::run() {
 CallbackThread::Task CallbackThread::SharedQueueState::next() {
   std::unique_lock lock{mutex};
   state_changed_cv.wait(lock, [&] { return stopping || !tasks.empty(); });
-  if (tasks.empty()) return nullptr;
+  if (tasks.empty()) return {};
   auto [size, task] = std::move(tasks.front());
   tasks.pop_front();
   bytes -= size;

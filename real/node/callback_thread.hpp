@@ -9,6 +9,7 @@
 #include <string>
 #include <thread>
 
+#include "real/node/unique_function.hpp"
 #include "snowflk/node.hpp"
 
 namespace snowflk::real {
@@ -16,7 +17,7 @@ namespace snowflk::real {
 /// Thread-safe.
 class CallbackThread {
  public:
-  using Task = std::move_only_function<void()>;
+  using Task = UniqueFunction<>;
 
   explicit CallbackThread(const NodeConfig& config);
   CallbackThread(const CallbackThread&) = delete;

@@ -15,6 +15,7 @@
 #include "core/machine/node_command.hpp"
 #include "core/machine/reply.hpp"
 #include "core/wire/resp_reply.hpp"
+#include "real/node/unique_function.hpp"
 #include "real/server/in_process_client.hpp"
 
 namespace snowflk::real {
@@ -37,7 +38,7 @@ struct LocalCall {
   Kind kind = Kind::read;
   std::vector<std::byte> command;
   Instant deadline;
-  std::move_only_function<void(LocalCallResult)> end;  // completion callback, called exactly once
+  UniqueFunction<LocalCallResult> end;  // completion callback, called exactly once
 };
 
 class LocalCallTracker {

@@ -11,6 +11,7 @@
 
 #include "real/node/callback_notifier.hpp"
 #include "real/node/calls.hpp"
+#include "real/node/unique_function.hpp"
 #include "real/server/server.hpp"
 
 namespace snowflk::real {
@@ -44,7 +45,7 @@ class NodeThread final : private InProcessClient {
   void reload();
 
  private:
-  using Task = std::move_only_function<void(Server&)>;
+  using Task = UniqueFunction<Server&>;
 
   /// Runs `action` on the server's thread and waits for it. Returns false if the server has
   /// stopped.

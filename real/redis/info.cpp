@@ -1,11 +1,12 @@
 // INFO: the state of the server in the sections and fields that Redis tools read, and two sections
 // of our own, Raft and Bitcask.
-#include <malloc.h>
+#include <dlfcn.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <filesystem>
 #include <fstream>
 
@@ -26,11 +27,6 @@ void append_info_field(std::string& text, std::string_view name, u64 value) {
   append_info_field(text, name, std::to_string(value));
 }
 
-u64 allocated_bytes() {
-  const auto info = ::mallinfo2();
-  return info.uordblks + info.hblkhd;
-}
-
 std::string executable() {
   std::error_code error;
   return std::filesystem::read_symlink("/proc/self/exe", error).string();
@@ -40,6 +36,18 @@ u64 resident_bytes() {
   u64 resident = 0;
   std::ifstream{"/proc/self/statm"} >> resident >> resident;  // the second field
   return resident * static_cast<u64>(::sysconf(_SC_PAGESIZE));
+}
+
+/// Falls back to the resident size on glibc before 2.33, whose mallinfo() overflows at 2 GiB.
+u64 allocated_bytes() {
+  struct MallocInfo {  // struct mallinfo2, which older headers lack
+    std::size_t arena, ordblks, smblks, hblks, hblkhd, usmblks, fsmblks, uordblks, fordblks,
+        keepcost;
+  };
+  const auto query = std::bit_cast<MallocInfo (*)()>(::dlsym(RTLD_DEFAULT, "mallinfo2"));
+  if (query == nullptr) return resident_bytes();
+  const MallocInfo info = query();
+  return info.uordblks + info.hblkhd;
 }
 
 std::string format_mebibytes(u64 bytes) {

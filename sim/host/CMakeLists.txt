@@ -6,7 +6,7 @@ add_compile_options(${SNOWFLK_COLD_OPTIONS})
 
 # snowflk_host_run has the folders that `sim run` and `sim swarm` need.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
-snowflk_take(worker_sources sources workers)  # They are part of snowflk_sim_run.
+snowflk_take(worker_sources sources os workers)  # They are part of snowflk_sim_run.
 snowflk_take(run_sources sources base run search)
 add_library(snowflk_host_run OBJECT ${run_sources})
 add_library(snowflk_host OBJECT ${sources})

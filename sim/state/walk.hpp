@@ -102,7 +102,12 @@ void walk_elements(Visitor& visitor, const Container& container) {
   walk_member(visitor, "size", u64{container.size()});
   for (std::size_t at = 0; at < container.size(); ++at) {
     visitor.enter(at);
-    walk(visitor, container[at]);
+    if constexpr (std::is_same_v<Container, std::vector<bool>>) {
+      const bool bit = container[at];  // libc++ returns a proxy.
+      walk(visitor, bit);
+    } else {
+      walk(visitor, container[at]);
+    }
     visitor.leave();
   }
 }

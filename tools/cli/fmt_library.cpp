@@ -1,4 +1,5 @@
-// Instantiates the templates that fmt 9 keeps in its shared library. Debian ships no static libfmt.
+// Instantiates the templates that fmt 9 and 12 keep in their shared library. Neither Debian nor
+// conda-forge ships a static libfmt.
 #include <fmt/format-inl.h>
 
 namespace fmt::detail {
@@ -9,3 +10,7 @@ template dragonbox::decimal_fp<float> dragonbox::to_decimal<float>(float) noexce
 template dragonbox::decimal_fp<double> dragonbox::to_decimal<double>(double) noexcept;
 
 }  // namespace fmt::detail
+
+#if FMT_VERSION >= 120000
+template std::locale fmt::locale_ref::get<std::locale>() const;
+#endif

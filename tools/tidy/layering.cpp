@@ -61,8 +61,8 @@ const std::array kLayers{
             "world", "faults",   "check",   "story", "trace_file", "scenario", "chain", "search",
             "hunt",  "timeline", "page",    "play",  "systems",    "host"}},
     Layers{"sim/host",
-           {"workers", "base", "run", "search", "node", "campaign", "shrink", "explore", "hunt",
-            "testing"}},
+           {"os", "workers", "base", "run", "search", "node", "campaign", "shrink", "explore",
+            "hunt", "testing"}},
     Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "convergence"}},
     Layers{
@@ -76,8 +76,8 @@ const std::array kLayers{
 
 /// The only non-standard headers that core may include: CPU intrinsics and feature detection.
 /// Standard C++ headers are recognised by having no dot in their names.
-constexpr std::array<std::string_view, 3> kCoreHeadersWithDot{"nmmintrin.h", "immintrin.h",
-                                                              "cpuid.h"};
+constexpr std::array<std::string_view, 5> kCoreHeadersWithDot{
+    "nmmintrin.h", "immintrin.h", "cpuid.h", "arm_acle.h", "sys/auxv.h"};
 
 bool is_under(std::string_view path, std::string_view path_prefix) {
   return path == path_prefix ||

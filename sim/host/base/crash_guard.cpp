@@ -5,6 +5,7 @@
 
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/abortable_call.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -22,7 +23,7 @@ GuardedCall& guarded_call() {
 sim::Violation violation_for_signal(int signal) {
   if (signal == SIGABRT) return sim::fatal("fails an assertion or aborts");
   if (signal != SIGVTALRM) {
-    return sim::fatal(std::string{"crashes with SIG"} + ::sigabbrev_np(signal));
+    return sim::fatal("crashes with " + os::signal_name(signal));
   }
   sim::Violation hang = sim::fatal("hangs");
   hang.rule = sim::kHangRule;

@@ -11,6 +11,7 @@
 #include "core/base/hash.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/command_files.hpp"
+#include "sim/host/os/linux.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::host {
@@ -42,7 +43,7 @@ std::string command_suffix(const Target& target) {
 }
 
 std::string executable_suffix(const Target& target) {
-  static const u32 kHash = hash_of_file("/proc/self/exe");
+  static const u32 kHash = hash_of_file(os::kOwnExecutablePath);
   std::string name{target.name()};
   std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
   return fmt::format(".{:.40}.{:08x}", name, kHash);

@@ -13,6 +13,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/host/base/parse.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -278,7 +279,7 @@ std::optional<FileError> ShardResults::open(const ShardIdentity& identity,
 std::optional<FileError> ShardResults::append(const std::string& line) const {
   const int error = write_all(results_fd_, line + "\n");
   if (error != 0) return make_io_error(path(), error);
-  if (::fdatasync(results_fd_) != 0) return make_io_error(path(), errno);
+  if (!os::sync_file_data(results_fd_)) return make_io_error(path(), errno);
   return std::nullopt;
 }
 

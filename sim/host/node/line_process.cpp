@@ -18,7 +18,7 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/base/user/node_failure.hpp"
-#include "sim/host/workers/child_process.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host::program {
 namespace {
@@ -36,7 +36,7 @@ int exit_code_of_status(int status) {
 
 [[noreturn]] void exec_shell(const char* command, pid_t supervisor) {
   ::setpgid(0, 0);
-  sim::exit_with_parent(supervisor);
+  os::exit_with_parent(supervisor);
   std::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
@@ -48,23 +48,21 @@ int exit_code_of_status(int status) {
 /// REQUIRES: all signals are blocked.
 [[noreturn]] void run_supervisor(const char* command, pid_t parent, std::array<int, 3> files) {
   ::setsid();  // A signal for the parent's group must not hit the supervisor.
-  ::prctl(PR_SET_PDEATHSIG, SIGHUP);
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  ::prctl(PR_SET_NAME, "node-keeper");
+  os::become_supervisor("node-keeper");
   for (int& file : files) file = ::fcntl(file, F_DUPFD, 3);
   for (int number = 0; const int file : files) ::dup2(file, number++);
-  ::closefrom(3);
+  os::close_files_from(3);
   const pid_t supervisor = ::getpid();
   const pid_t shell = ::fork();
   if (shell < 0) ::_exit(kNotExecutable);
   if (shell == 0) exec_shell(command, supervisor);
   ::setpgid(shell, shell);
-  ::closefrom(0);
+  os::close_files_from(0);
   sigset_t all;
   ::sigfillset(&all);
   int status = SIGKILL;
   while (::getppid() == parent && ::waitpid(shell, &status, WNOHANG) == 0 &&
-         ::sigwaitinfo(&all, nullptr) != SIGTERM) {
+         os::wait_for_signal(all) != SIGTERM) {
   }
   ::kill(-shell, SIGKILL);
   while (::waitpid(-shell, nullptr, 0) > 0) {
@@ -94,8 +92,7 @@ LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   sigset_t before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  if (::pipe2(in, O_CLOEXEC) == 0 && ::pipe2(out, O_CLOEXEC) == 0 &&
-      ::pipe2(stderr_pipe, O_CLOEXEC) == 0) {
+  if (os::open_pipe(in) && os::open_pipe(out) && os::open_pipe(stderr_pipe)) {
     supervisor_ = ::fork();
   }
   if (supervisor_ == 0) run_supervisor(command.c_str(), parent_, {in[0], out[1], stderr_pipe[1]});
@@ -168,9 +165,8 @@ std::string LineProcess::describe_exit() {
   const int code = end();
   if (code == kNotFound) return "was not found (exit code 127)";
   if (code == kNotExecutable) return "cannot be executed (exit code 126)";
-  const char* const signal =
-      code > kSignalExitBase ? ::sigabbrev_np(code - kSignalExitBase) : nullptr;
-  if (signal != nullptr) return fmt::format("was killed by SIG{}", signal);
+  const std::string signal = os::signal_name(code - kSignalExitBase);
+  if (!signal.empty()) return fmt::format("was killed by {}", signal);
   return fmt::format("exited with code {}", code);
 }
 

@@ -1,7 +1,6 @@
 #include "sim/host/testing/child_call.hpp"
 
 #include <fcntl.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -13,6 +12,7 @@
 #include "sim/base/workers.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/user_code.hpp"
+#include "sim/host/os/linux.hpp"
 #include "sim/host/testing/frameworks.hpp"
 
 namespace snowflk::host {
@@ -27,7 +27,7 @@ void detach_from_caller() {
   sigset_t none;
   ::sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  ::on_exit([](int status, void*) { ::_exit(status); }, nullptr);
+  os::skip_exit_handlers();
   const rlimit no_core_files{.rlim_cur = 0, .rlim_max = 0};
   ::setrlimit(RLIMIT_CORE, &no_core_files);
   const int dev_null = ::open("/dev/null", O_WRONLY);
@@ -65,7 +65,7 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
 }
 
 StderrCapture::StderrCapture()
-    : saved_stderr_(::dup(STDERR_FILENO)), file_(::memfd_create("stderr", 0)) {
+    : saved_stderr_(::dup(STDERR_FILENO)), file_(os::open_memory_file("stderr")) {
   ::fcntl(file_, F_SETFL, O_APPEND);
   ::dup2(file_, STDERR_FILENO);
 }

@@ -1,4 +1,3 @@
-#include <malloc.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -22,7 +21,7 @@
 #include "core/base/assert.hpp"
 #include "sim/base/user/step_progress.hpp"
 #include "sim/base/workers.hpp"
-#include "sim/host/workers/child_process.hpp"
+#include "sim/host/os/linux.hpp"
 #include "snowflk/frameworks/hooks.hpp"
 
 namespace snowflk::sim {
@@ -107,14 +106,6 @@ void start_step_watchdog() {
   ::setitimer(ITIMER_PROF, &timer, nullptr);
 }
 
-/// Keeps freed memory in the allocator, to spare the next run the page faults.
-void keep_freed_memory() {
-  // NOLINTBEGIN(concurrency-mt-unsafe): a worker has one thread.
-  ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
-  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
-  // NOLINTEND(concurrency-mt-unsafe)
-}
-
 /// Catches all exceptions. One that escaped would unwind into the parent's code, and the worker
 /// would continue as a second copy of its parent.
 void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) {
@@ -134,7 +125,7 @@ void run_and_send_result(const std::function<std::string(u64)>& work, u64 seed) 
   worker_context().result_fd = result_fd;
   set_assert_handler(on_assertion);
   start_step_watchdog();
-  keep_freed_memory();
+  os::keep_freed_memory();
   while (read_all(seed_fd, &seed, sizeof seed)) run_and_send_result(work, seed);
   std::quick_exit(0);
 }
@@ -150,7 +141,8 @@ struct Worker {
 
 std::string describe_wait_status(int status) {
   if (WIFSIGNALED(status)) {
-    const char* const name = ::sigdescr_np(WTERMSIG(status));  // strsignal() is not thread-safe
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): glibc returns a constant or a thread-local buffer.
+    const char* const name = ::strsignal(WTERMSIG(status));
     return std::string("signal ") + (name != nullptr ? name : "unknown");
   }
   return "exit status " + std::to_string(WEXITSTATUS(status));
@@ -205,7 +197,7 @@ class WorkerProcessPool {
     const pid_t process = ::fork();
     if (process < 0) return false;
     if (process == 0) {
-      exit_with_parent(parent);
+      os::exit_with_parent(parent);
       for (const Worker& other : workers_) {
         if (other.process > 0) {
           ::close(other.seed_fd);

@@ -15,6 +15,7 @@
 #include "sim/host/campaign/campaign_results.hpp"
 #include "sim/host/campaign/campaign_run.hpp"
 #include "sim/host/campaign/campaign_summary.hpp"
+#include "sim/host/os/linux.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/time_scale.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -116,7 +117,7 @@ Exit run(const Target& target, const RunArguments& arguments) {
   }
   SearchOptions options = arguments.search;
   options.budget = *budget;
-  if (options.jobs == 0) options.jobs = usable_cores();
+  if (options.jobs == 0) options.jobs = os::usable_cores();
   if (arguments.fail_fast) options.failures_max = 1;
   return run_shard(*loaded, *identity, out, options);
 }

@@ -20,6 +20,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/host/os/linux.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -293,7 +294,7 @@ Exit demo(const Target& target, const DemoOptions& options) {
   if (!recorder) return environment_error(recorder.error());
   const auto demo_dir = prepare_demo_directory(options.directory);
   if (!demo_dir) return environment_error(demo_dir.error());
-  const std::string program = std::filesystem::read_symlink("/proc/self/exe");
+  const std::string program = std::filesystem::read_symlink(os::kOwnExecutablePath);
   auto cluster = LocalCluster::make(
       {.program = program,
        .directory = demo_dir->path,

@@ -8,6 +8,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/viewer_page.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host::cli {
 
@@ -18,7 +19,7 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
         "the playground runs the key-value store, and this program replicates {}", target.name())};
   }
   std::error_code ignored;
-  const auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
+  const auto program = std::filesystem::read_symlink(os::kOwnExecutablePath, ignored);
   const std::string path = program.parent_path().parent_path() / "share/snowflk" / kPlaygroundFile;
   auto page = read_file(path);
   if (!page || !page->contains(kRunPlaceholder)) {

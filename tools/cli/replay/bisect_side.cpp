@@ -13,6 +13,7 @@
 #include "real/os/process.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -83,7 +84,7 @@ OrExit<ParsedRunFile> BisectSide::chain(const std::string& window) const {
     fmt::print(stderr, "{}", read_file(stderr_path_for(out)).value_or(""));
   }
   if (!exit) return std::unexpected(exit.error());
-  const std::string build = binary == kOwnExecutablePath ? "this build" : binary;
+  const std::string build = binary == os::kOwnExecutablePath ? "this build" : binary;
   if (failed_to_run) {
     return environment_failure(
         fmt::format("{}: {} could not run it (exit code {})", file, build, *exit));

@@ -21,8 +21,6 @@ OrExit<ParsedRunFile> read_run_file(const std::string& file);
 
 /// Each method replays the run in a child process, and prints any error.
 struct BisectSide {
-  static constexpr const char* kOwnExecutablePath = "/proc/self/exe";
-
   std::string binary;                // a build of snowflk
   std::string file;                  // a trace, a chain file or a scenario
   std::vector<std::string> options;  // --node and --seed

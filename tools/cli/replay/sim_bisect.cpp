@@ -11,6 +11,7 @@
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/summary.hpp"
+#include "sim/host/os/linux.hpp"
 #include "sim/host/run/loaded_run.hpp"
 #include "sim/world/state.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -53,9 +54,9 @@ class Bisection {
     if (!arguments.seed.empty()) options.insert(options.end(), {"--seed", arguments.seed});
     const auto poll = [this] { return poll_progress(); };
     const std::string binary_b =
-        arguments.other_binary.empty() ? BisectSide::kOwnExecutablePath : arguments.other_binary;
+        arguments.other_binary.empty() ? os::kOwnExecutablePath : arguments.other_binary;
     const std::string file_b = arguments.b.empty() ? arguments.a : arguments.b;
-    a_ = {BisectSide::kOwnExecutablePath, arguments.a, options, scratch.file("a"), false, poll};
+    a_ = {os::kOwnExecutablePath, arguments.a, options, scratch.file("a"), false, poll};
     b_ = {binary_b, file_b, options, scratch.file("b"), true, poll};
   }
 
