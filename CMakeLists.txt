@@ -6,15 +6,24 @@ set(SNOWFLK_SANITIZE "" CACHE STRING "Sanitizers to build with, as in -fsanitize
 option(SNOWFLK_FUZZ "Build the fuzzer; needs clang, and fuzzer-no-link in SNOWFLK_SANITIZE" OFF)
 option(SNOWFLK_CORE_ONLY "Build only core/ and the embedded store, which need no library" OFF)
 option(SNOWFLK_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
+option(SNOWFLK_RELOCATABLE "Install no systemd units or configuration, which name fixed paths" OFF)
+option(SNOWFLK_REMOVE_RPATH "Install the command without the library paths of this machine" OFF)
 
 include(cmake/compiler.cmake)
+# Another compiler may have new warnings, which must not stop a user's build.
+string(REGEX MATCH "^[0-9]+" compiler_major ${CMAKE_CXX_COMPILER_VERSION})
+set(is_ci_compiler OFF)
+if("${CMAKE_CXX_COMPILER_ID} ${compiler_major}" MATCHES "^(GNU 12|Clang 19)$")
+  set(is_ci_compiler ${PROJECT_IS_TOP_LEVEL})
+endif()
+option(SNOWFLK_WERROR "Make warnings errors; on for the compilers of .ci/run" ${is_ci_compiler})
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
   if(NOT CMAKE_BUILD_TYPE)
-    set(CMAKE_BUILD_TYPE RelWithDebInfo)
+    set(CMAKE_BUILD_TYPE Release)
   endif()
 elseif(NOT SNOWFLK_TESTS)
   # Another project builds only what it links. Its warnings and ours do not stop that build.
@@ -60,15 +69,15 @@ endif()
 
 add_library(snowflk_warnings INTERFACE)
 target_compile_options(snowflk_warnings INTERFACE
-  -Wall -Wextra -Wpedantic -Werror -Wconversion -Wsign-conversion -Wshadow -Wold-style-cast
-  -Wcast-align -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wswitch-enum
-  -Wundef)
+  -Wall -Wextra -Wpedantic $<$<BOOL:${SNOWFLK_WERROR}>:-Werror> -Wconversion -Wsign-conversion
+  -Wshadow -Wold-style-cast -Wcast-align -Wnon-virtual-dtor -Woverloaded-virtual
+  -Wimplicit-fallthrough -Wswitch-enum -Wundef)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(snowflk_warnings INTERFACE
     -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast)
 endif()
 # -Wnull-dereference is for core alone: in other folders, g++ 12 warns of the standard library's own
-# streams and strings. It is off with sanitizers and -O0, which change the code that it judges.
+# streams and strings. It is off with sanitizers and -O0, which change the code that it analyses.
 add_library(snowflk_core_warnings INTERFACE)
 target_link_libraries(snowflk_core_warnings INTERFACE snowflk_warnings)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT SNOWFLK_SANITIZE
@@ -80,9 +89,11 @@ if(SNOWFLK_TESTS)
   enable_testing()
 endif()
 include(cmake/deps.cmake)
-if(NOT PROJECT_IS_TOP_LEVEL AND NOT SNOWFLK_CORE_ONLY)
-  snowflk_find_missing(missing)
-  if(missing)
+if(NOT SNOWFLK_CORE_ONLY AND NOT CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")
+  snowflk_find_missing(missing cli11 fmt json openssl spdlog yaml zlib)
+  if(missing AND PROJECT_IS_TOP_LEVEL)
+    message(FATAL_ERROR "snowflk needs ${missing}. ${SNOWFLK_INSTALL_ADVICE}")
+  elseif(missing)
     message(STATUS "snowflk: only snowflk::raft and snowflk::bitcask are defined. "
                    "snowflk::snowflk needs ${missing}.")
     set(SNOWFLK_CORE_ONLY ON)
@@ -92,7 +103,12 @@ set(parts core real/embedded)
 if(NOT SNOWFLK_CORE_ONLY)
   list(APPEND parts sim real sim/host tools tools/tidy tools/plant)
   if(SNOWFLK_TESTS)
-    list(APPEND parts tools/docgen examples tests tests/bench)
+    list(APPEND parts tools/docgen examples tests/bench)
+    snowflk_find_missing(missing_for_tests catch rapidcheck python redis_cli)
+    snowflk_report_missing_for_tests("${missing_for_tests}")
+    if(NOT missing_for_tests)
+      list(APPEND parts tests)
+    endif()
   endif()
 endif()
 include(cmake/headers.cmake)

@@ -31,14 +31,46 @@ macro(snowflk_missing name debian_package)
   return()
 endmacro()
 
-# Sets `result` to the missing dependencies of snowflk::snowflk, if any.
+set(SNOWFLK_INSTALL_ADVICE
+  "Install what is missing, add it to CMAKE_PREFIX_PATH, or use environment.yml.")
+
+# Calls snowflk_need_<name>() for each further argument, and sets `result` to what is missing.
 function(snowflk_find_missing result)
   set(snowflk_missing_so_far "")
-  foreach(name cli11 fmt json openssl spdlog yaml zlib)
+  foreach(name IN LISTS ARGN)
     cmake_language(CALL snowflk_need_${name})
   endforeach()
   list(JOIN snowflk_missing_so_far ", " text)
   set(${result} "${text}" PARENT_SCOPE)
+endfunction()
+
+# The command builds without the tests' dependencies, but then the suite must fail and not be empty.
+# tools/build reads the file missing-for-tests.
+function(snowflk_report_missing_for_tests missing)
+  set(file ${PROJECT_BINARY_DIR}/missing-for-tests)
+  file(REMOVE ${file})
+  if(NOT missing)
+    return()
+  endif()
+  set(text "The tests need ${missing}. ${SNOWFLK_INSTALL_ADVICE}")
+  message(STATUS "${text}")
+  file(WRITE ${file} "${text}\n")
+  add_test(NAME dependencies COMMAND ${CMAKE_COMMAND} -E cat ${file})
+  set_tests_properties(dependencies PROPERTIES FAIL_REGULAR_EXPRESSION "The tests need")
+endfunction()
+
+function(snowflk_need_python)
+  find_program(SNOWFLK_PYTHON python3)
+  if(NOT SNOWFLK_PYTHON)
+    snowflk_missing("Python 3" python3)
+  endif()
+endfunction()
+
+function(snowflk_need_redis_cli)
+  find_program(SNOWFLK_REDIS_CLI redis-cli)
+  if(NOT SNOWFLK_REDIS_CLI)
+    snowflk_missing(redis-cli redis-tools)
+  endif()
 endfunction()
 
 function(snowflk_need_catch)
@@ -150,7 +182,10 @@ function(snowflk_need_yaml)
   if(NOT TARGET ${target})
     snowflk_missing(yaml-cpp libyaml-cpp-dev)
   endif()
-  find_library(SNOWFLK_YAML_ARCHIVE libyaml-cpp.a)
+  # The archive must belong to the same installation as the headers.
+  get_target_property(location ${target} LOCATION)
+  cmake_path(GET location PARENT_PATH folder)
+  find_library(SNOWFLK_YAML_ARCHIVE libyaml-cpp.a PATHS ${folder} NO_DEFAULT_PATH)
   if(NOT SNOWFLK_YAML_ARCHIVE)
     snowflk_dep(yaml ${target})
     return()

@@ -4,24 +4,29 @@ file(RELATIVE_PATH include_from_lib /${CMAKE_INSTALL_LIBDIR} /${CMAKE_INSTALL_IN
 set(made ${PROJECT_BINARY_DIR}/install)
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 
-# Installs TARGET, and NAME.pc for it. The other arguments are the flags that it links with.
-function(snowflk_install target name description)
+# Installs TARGET, and NAME.pc for it. REQUIRES names other pkg-config packages, and the other
+# arguments are the flags that it links with.
+function(snowflk_install target name description requires)
   list(JOIN ARGN " " libraries)
   configure_file(${PROJECT_SOURCE_DIR}/cmake/install/snowflk.pc.in ${made}/${name}.pc @ONLY)
   install(TARGETS ${target})
   install(FILES ${made}/${name}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 endfunction()
 
-# Use -l flags, because a bare name such as `fmt` could resolve to a user's own target. The library
-# loads OpenSSL at run time, but user code may rely on these flags to link it.
-set(program_needs -lfmt -lyaml-cpp -lz -lssl -lcrypto)
-snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
-snowflk_install(snowflk_bitcask snowflk-bitcask "Embedded Bitcask key-value store"
+# The library loads OpenSSL at run time, but user code may rely on these packages to link it.
+# snowflkConfig.cmake.in finds the same ones.
+set(program_needs "fmt yaml-cpp zlib libssl libcrypto")
+snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" "" -lsnowflk_raft)
+snowflk_install(snowflk_bitcask snowflk-bitcask "Embedded Bitcask key-value store" ""
   -lsnowflk_bitcask -pthread)
 if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
-    -lsnowflk ${program_needs} -pthread)
+    "${program_needs}" -lsnowflk -ldl -pthread)
   install(TARGETS snowflk OPTIONAL COMPONENT program)
+  if(SNOWFLK_REMOVE_RPATH)  # A conda compiler adds its own folder, unknown to CMake.
+    set(installed "\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/snowflk")
+    install(CODE "file(RPATH_REMOVE FILE \"${installed}\")" COMPONENT program)
+  endif()
   # Built by tools/playground. The executable finds it relative to its own location.
   install(FILES ${CMAKE_BINARY_DIR}/share/snowflk/playground.html OPTIONAL COMPONENT program
     DESTINATION ${CMAKE_INSTALL_BINDIR}/../share/snowflk)

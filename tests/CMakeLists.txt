@@ -30,6 +30,8 @@ add_library(snowflk_test_raft STATIC EXCLUDE_FROM_ALL
 target_link_libraries(snowflk_test_raft PUBLIC snowflk_raft PRIVATE snowflk_warnings)
 target_compile_options(snowflk_test_raft PRIVATE $<$<CONFIG:Release>:-O1>)
 
+include(integration.cmake)
+
 # snowflk_test(NAME name [WAITS] [LONG part] COMMAND word...): registers a ctest test.
 #
 # WAITS: the test runs real nodes and is mostly idle. Such tests start first and run one at a time,
@@ -41,14 +43,23 @@ function(snowflk_test)
   if(TARGET ${program})
     set(program $<TARGET_FILE:${program}>)
   endif()
+  set(configurations)
+  set(label)
+  if(arg_LONG)
+    set(configurations CONFIGURATIONS long)
+    set(label long-${arg_LONG})
+  elseif(arg_NAME MATCHES "${integration_pattern}")
+    set(configurations CONFIGURATIONS integration long)
+    set(label integration)
+  endif()
   if(arg_WAITS)
-    add_test(NAME ${arg_NAME} COMMAND ${program} ${arg_COMMAND})
+    add_test(NAME ${arg_NAME} ${configurations} COMMAND ${program} ${arg_COMMAND})
     set_tests_properties(${arg_NAME} PROPERTIES RESOURCE_LOCK real_nodes COST 1000)
-  elseif(arg_LONG)
-    add_test(NAME ${arg_NAME} CONFIGURATIONS long COMMAND nice -n 5 ${program} ${arg_COMMAND})
-    set_tests_properties(${arg_NAME} PROPERTIES LABELS long-${arg_LONG})
   else()
-    add_test(NAME ${arg_NAME} COMMAND nice -n 5 ${program} ${arg_COMMAND})
+    add_test(NAME ${arg_NAME} ${configurations} COMMAND nice -n 5 ${program} ${arg_COMMAND})
+  endif()
+  if(label)
+    set_tests_properties(${arg_NAME} PROPERTIES LABELS ${label})
   endif()
 endfunction()
 
@@ -282,6 +293,7 @@ if(NOT SNOWFLK_SANITIZE)
   add_library(assertion_callbacks OBJECT examples/assertion_callbacks.cc)
   target_link_libraries(assertion_callbacks PRIVATE
     snowflk::snowflk snowflk::dep::rapidcheck snowflk_core_options snowflk_warnings)
+  snowflk_only_for_integration(assertion_callbacks)
   foreach(framework catch2 catch2_3 googletest rapidcheck)
     snowflk_test(NAME examples/assertions/${framework} COMMAND ${scripts}/assertions.sh
       ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:assertion_callbacks> ${framework})
@@ -353,7 +365,7 @@ foreach(scenario IN LISTS scenarios)
   snowflk_test(NAME ${name}/long LONG scenarios
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
-snowflk_test(NAME scenarios/current_release COMMAND /usr/bin/python3 -B
+snowflk_test(NAME scenarios/current_release COMMAND ${SNOWFLK_PYTHON} -B
   ${CMAKE_CURRENT_SOURCE_DIR}/sim/current_release.py $<TARGET_FILE:snowflk> 1..2)
 snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
 # Fault coverage: every fault class must hit every protocol phase that it can. The rarest pairs
@@ -459,7 +471,7 @@ if(NOT SNOWFLK_SANITIZE)
   # A mutant proves nothing if it no longer applies.
   snowflk_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
   foreach(name scripts/mutants_test scripts/reference_test)
-    snowflk_test(NAME ${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+    snowflk_test(NAME ${name} COMMAND ${SNOWFLK_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
   endforeach()
   set_tests_properties(mutants/check scripts/mutants_test
     PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)

@@ -60,8 +60,8 @@ target_link_libraries(snowflk PRIVATE snowflk_program snowflk_core_options snowf
 # of them are available that way.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -static-libstdc++ SNOWFLK_HAS_STATIC_LIBSTDCXX)
-if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE AND SNOWFLK_FMT_VERSION MATCHES "^9[.]"
-   AND NOT SNOWFLK_SANITIZE)
+if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE
+   AND SNOWFLK_FMT_VERSION MATCHES "^(9|12)[.]" AND NOT SNOWFLK_SANITIZE)
   target_sources(snowflk PRIVATE cli/fmt_library.cpp)
   target_link_libraries(snowflk PRIVATE snowflk::dep::fmt)
   snowflk_distrust_string_warnings(snowflk)

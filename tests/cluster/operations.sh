@@ -7,7 +7,7 @@
 set -eu
 snowflk=$(readlink -f "${1:?usage: operations.sh SNOWFLK}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
-"$top/tools/setup" test
+"$top/tools/setup" integration
 scratch=$(mktemp -d)
 pids=()
 trap 'kill -9 "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT

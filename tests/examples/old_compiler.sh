@@ -3,7 +3,7 @@
 #
 # usage: old_compiler.sh
 #
-# Exit: 0 pass, 1 fail, 77 clang 14 is missing (tools/setup test installs it).
+# Exit: 0 pass, 1 fail, 77 clang 14 is missing (tools/setup integration installs it).
 set -eu
 command -v clang++-14 >/dev/null || exit 77
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)

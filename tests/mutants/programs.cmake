@@ -16,6 +16,7 @@ function(snowflk_fault name)
   add_library(snowflk_fault_${name} OBJECT ${planted})
   target_link_libraries(snowflk_fault_${name} PRIVATE snowflk_core_options)
   target_compile_options(snowflk_fault_${name} PRIVATE "SHELL:-include memory")  # for the faults
+  snowflk_only_for_integration(snowflk_fault_${name})
 endfunction()
 
 # The snowflk command with such a mutant, for the test suite.
@@ -24,7 +25,7 @@ function(snowflk_planted name)
   add_executable(snowflk_planted_${name}
     $<TARGET_OBJECTS:snowflk_fault_${name}> $<TARGET_OBJECTS:snowflk>)
   target_link_libraries(snowflk_planted_${name} PRIVATE snowflk_program)
-  add_dependencies(test_tools snowflk_planted_${name})
+  snowflk_only_for_integration(snowflk_planted_${name})
 endfunction()
 
 # tools/mutants writes this file, and then builds mutant_PROGRAM.

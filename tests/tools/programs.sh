@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `tools/setup test` installs each program that a test starts, unless every Debian has it. A
+# `tools/setup integration` installs each program that a test starts, unless every Debian has it. A
 # developer's machine has more programs, so no other test would notice that one is missing.
 #
 # It scans the commands in test scripts, and the strings that other tests execute. The `readme` step
@@ -46,7 +46,7 @@ findings=$({
   started_by_code
   grep -oP '\w+\.sh\b' tests/CMakeLists.txt | grep -vxE 'tlc.sh|slurm_campaign.sh' | sort -u |
     while read -r script; do started_by_script "$(echo tests/*/"$script")"; done
-} | not_installed_by test
+} | not_installed_by integration
 started_by_script tests/tools/campaign/slurm_campaign.sh | not_installed_by long)
 [ -z "$findings" ] || { echo "$findings"; exit 1; }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the README's first two commands on the last commit, in a fresh chroot of this OS release.
-# No test may be skipped there but those that need TLC or conda-forge.
+# Then runs the integration tests. No test may be skipped but those that need TLC or conda-forge.
 #
 # usage: readme_in_fresh_root.sh
 #
@@ -21,8 +21,8 @@ echo cafile=/root/authorities.crt >"$root/root/.npmrc"
 
 mapfile -t commands < <(grep -m 2 -oP '^    \Ktools/.*' "$top/README.md")
 [ "${commands[1]}" = tools/test ]
-for command in "${commands[@]}"; do
-  time show "cd snowflk; $command" | tee "$work/printed"
+for command in "${commands[@]}" 'tools/test --integration'; do
+  time show "cd snowflk; $command" | tee -a "$work/printed"
 done
 diff <(grep -oP '\S+(?= \(Skipped\))' "$work/printed" | sort) \
   <(printf '%s\n' examples/assertions/catch2_3 tools/tlc)

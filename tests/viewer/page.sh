@@ -9,7 +9,7 @@ program=$(readlink -f "$1")
 cd "$(dirname "$(readlink -f "$0")")/../../tools/viewer"
 for needed in node npm chromium; do
   command -v "$needed" >/dev/null 2>&1 ||
-    { echo "skipped: $needed is missing (tools/setup test installs it)"; exit 77; }
+    { echo "skipped: $needed is missing (tools/setup integration installs it)"; exit 77; }
 done
 [ -d node_modules ] || npm ci --no-audit --no-fund --loglevel=error
 built=$(mktemp)
