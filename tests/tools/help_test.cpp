@@ -99,11 +99,25 @@ TEST_CASE("help suggests the nearest match") {
   const std::pair<std::string, std::string> advice[] = {
       {"senario", R"(The nearest help topic is "scenario".)"},
       {"vote_onc", R"(The nearest help topic is "vote_once".)"},
-      {"settings", R"(The other help topics are "scenario" and "checks".)"},
+      {"settings", R"(The other help topics are "scenario", "checks" and "faults".)"},
       {"scenario propos", R"(The nearest is "propose".)"},
       {"scenario everything", R"(The tables are "scenario", "network", )"},
       {"scenario node release", "It takes only one name."}};
   for (const auto& [words, sentence] : advice) check_refused(scratch, "help " + words, sentence);
+}
+
+TEST_CASE("help explains each setting in the faults line of a random run") {
+  const Scratch scratch;
+  const std::string help = snowflk(scratch, "help faults --markdown").out;
+  const std::string out = snowflk(scratch, "sim swarm --seeds 1..1 --verbose").out;
+  const std::size_t first = out.find(" chaos=");
+  REQUIRE(first != std::string::npos);
+  std::istringstream settings{out.substr(first, out.find(" with ", first) - first)};
+  for (std::string setting; settings >> setting;) {
+    CAPTURE(setting);
+    CHECK(contains(help, '`' + setting.substr(0, setting.find('=')) + '`'));
+  }
+  CHECK(contains(help, "| `jam_every` | duration | "));
 }
 
 TEST_CASE("help explains the keys of scenarios, the checks, and one property") {

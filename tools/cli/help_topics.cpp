@@ -44,9 +44,44 @@ std::string property_tables() {
   return text;
 }
 
+constexpr std::string_view kFaultsLineTable = R"(## line
+
+A random run prints "faults seed=N: SETTINGS with RATES; injected: COUNTS". This table explains the
+settings. A rate or a count is named after a key in the tables that follow, without its suffix:
+`jam=19.8s` is `jam_every`. `snowflk help scenario` has the other keys, such as the node's limits.
+
+| name | value | meaning |
+| --- | --- | --- |
+| `chaos` | duration | How long faults are injected, before the cluster is healed |
+| `delay` | duration | Minimum message delay, plus the mean random delay |
+| `write`, `sync`, `read` | duration | Mean latency of that disk operation |
+| `down`, `pause` | duration | How long a node stays crashed or paused, on average |
+| `cut` | duration | Mean duration of a partition |
+| `stall`, `full` | duration | How long a disk stays stalled or full, on average |
+| `clients`, `operations`, `keys`, `value_bytes` | integer | The size of the workload |
+| `think` | duration | Mean time between a reply and the client's next request |
+| `patience` | duration | Client timeout |
+| `election`, `heartbeat` | duration | Election timeout range, and heartbeat interval |
+| `park` | duration | How long a node queues a request while it knows no leader |
+| `request` | duration | A node's request timeout |
+| `segment`, `batch`, `cache` | integer | Bytes in a log segment, a group commit and the value cache |
+| `empty` | fraction | Among the rates: the share of values that are empty |
+| `loyal` | fraction | Among the rates: the share of clients that are pinned to one node |
+)";
+
+std::string fault_tables() {
+  const std::string keys = sim::scenario::reference_tables();
+  std::string text{kFaultsLineTable};
+  for (const std::string_view table : {"network", "disk", "clock", "faults"}) {
+    text += '\n' + select_table_or_rows(keys, table);
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string topic_tables(std::string_view topic) {
+  if (topic == "faults") return fault_tables();
   if (topic == "scenario" || topic == "scenarios") return sim::scenario::reference_tables();
   if (topic == "checks") return property_tables();
   return {};
@@ -82,11 +117,11 @@ std::string suggest_table_or_row(const std::string& tables, std::string_view wor
 }
 
 std::string suggest_topic(std::string_view word) {
-  std::vector<std::string_view> names{"scenario", "checks"};
+  std::vector<std::string_view> names{"scenario", "checks", "faults"};
   for (const sim::PropertySpec& spec : listed_properties()) names.push_back(spec.name);
   const auto closest = nearest(word, names);
   return closest ? fmt::format("The nearest help topic is \"{}\".", *closest)
-                 : R"(The other help topics are "scenario" and "checks".)";
+                 : R"(The other help topics are "scenario", "checks" and "faults".)";
 }
 
 std::string property_help(std::string_view name) {

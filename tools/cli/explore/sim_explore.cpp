@@ -49,7 +49,7 @@ Exit run(const Target& target, ExploreOptions options) {
 
 void add_sim_explore(CLI::App& sim, Action& action) {
   auto* command =
-      sim.add_subcommand("explore", "Search for rare failures; see docs/test/EXPLORE.md");
+      sim.add_subcommand("explore", "Model check Raft, or search event orders and crash points");
   const auto options = std::make_shared<ExploreOptions>();
   add_explore_options(*command, *options);
   set_action(*command, action, [options](const Target& target) { return run(target, *options); });

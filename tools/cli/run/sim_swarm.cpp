@@ -29,6 +29,7 @@ Exit run(const Target& target, const SimSwarmArguments& arguments) {
 
 void add_sim_swarm(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("swarm", "Run random clusters with random faults");
+  command->footer("`help faults` explains the names in the line \"faults seed=N: ...\".");
   const auto arguments = std::make_shared<SimSwarmArguments>();
   command->add_option("--seeds", arguments->seeds, "The seeds to run, such as 1..5000")->required();
   add_swarm_options(*command, arguments->swarm);
