@@ -56,7 +56,7 @@ std::optional<std::string> Membership::validate_forced_upgrade(
     const auto found =
         std::ranges::find(members_below_version, number, [](NodeId id) { return i64{id.value}; });
     if (found == members_below_version.end()) {
-      return "ERR " + std::to_string(number) + " is not a member that runs an older version";
+      return "ERR " + std::to_string(number) + " is no member of an earlier version";
     }
     members_below_version.erase(found);
   }
@@ -64,7 +64,7 @@ std::optional<std::string> Membership::validate_forced_upgrade(
     return "ERR upgrade or give up " + text_of(members_below_version) + " as well";
   }
   if (!members_.holds_for_majority(is_upgraded)) {
-    return "ERR the upgraded members must form a majority";
+    return "ERR a majority of the members must be left";
   }
   return std::nullopt;
 }
@@ -74,7 +74,7 @@ std::string Membership::unsupported_command_error(NodeId leader,
   if (command_info.admin_command &&
       command_info.admin_command->kind == machine::AdminCommand::Kind::give_up) {
     return "ERR stop member " + std::to_string(leader.value) +
-           " first: it is the leader, and runs an older version";
+           " first: it leads, in an earlier version";
   }
   return "ERR not all members know this command: upgrade " +
          text_of(versions_.members_below_version(command_info.since)) + " first";

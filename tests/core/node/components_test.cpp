@@ -81,7 +81,7 @@ TEST_CASE("membership lets an operator give up only a minority of older members"
   command.operands[0] = 2;
   command.operands[1] = 3;
   CHECK(rig.membership.validate_forced_upgrade(rig.options.version, command) ==
-        "ERR the upgraded members must form a majority");
+        "ERR a majority of the members must be left");
   rig.membership.record_peer_version(rig.context, kOwnerPeer, rig.options.version);
   command.operands[0] = 0;
   CHECK(!rig.membership.validate_forced_upgrade(rig.options.version, command));

@@ -92,7 +92,7 @@ TEST_CASE("a program names the version of an entry or a snapshot that it lacks")
   const std::string lacks = "version 2 of Till, and this program has only version 1";
   CHECK(older.switch_to(2) == "the entry switches to " + lacks);
   CHECK(newer.switch_to(2).empty());
-  CHECK(older.load(newer.saved()) == "it holds " + lacks);
+  CHECK(older.load(newer.saved()) == "the saved state has " + lacks);
   CHECK(older.call({"total"}) == ":3");
   CHECK(Running5<till::only2::Till>{}.load(older.saved()) ==
         "the saved state has version 1 of Till, and this program has only version 2");

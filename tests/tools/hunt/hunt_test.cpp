@@ -55,7 +55,7 @@ TEST_CASE("a hunt refuses invalid arguments and corpora before it begins") {
   scratch.file("0.corpus", "");
   scratch.file("a.corpus", "w1\n");
   check_refused(scratch, "sim hunt --distil a.corpus", "is not overwritten");
-  check_refused(scratch, "sim hunt --corpus .", "a.corpus:1: a corpus");
+  check_refused(scratch, "sim hunt --corpus .", "a.corpus:1: not a corpus file");
   const std::string head =
       "\xef\xbb\xbf"
       "snowflk corpus 1\r\nw1 r2\r\n";

@@ -30,7 +30,8 @@ TEST_CASE("leader means the node that leads at that step") {
   CHECK(naming_error(R"("script": [{"crash": "leader", "optional": true}])") == "");
   CHECK(naming_error(R"("release": "current", "script": [{"change": "remove leader"}])")
             .contains("there is no leader now"));
-  CHECK(naming_error(R"("script": [{"expect": {"term": {"leader": 1}}}])").contains("none leads"));
+  CHECK(
+      naming_error(R"("script": [{"expect": {"term": {"leader": 1}}}])").contains("no leader now"));
   CHECK(naming_error(R"("start": {"leader": {}})").contains("before the run starts"));
 }
 
