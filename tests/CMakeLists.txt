@@ -407,6 +407,10 @@ endif()
 snowflk_test(NAME digests
   COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
 set_tests_properties(digests PROPERTIES COST 500)  # It is long, so it starts early.
+if(NOT SNOWFLK_SANITIZE)  # `digests` is an integration test, and a new compiler needs some check.
+  snowflk_test(NAME digests/sample
+    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> --quick)
+endif()
 snowflk_test(NAME digests/long LONG scenarios
   COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 

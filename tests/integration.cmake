@@ -5,14 +5,19 @@ set(integration_patterns
   "clients/.*"
   "cluster/(file_systems/.*|named_nodes|operations|readiness_test)"
   "libraft.*"
-  "programs/(commands|projects|rules_fit|stores)"
-  "tools/(campaign/campaign_jobs_test|ci|installed|programs|tlc)"
+  "programs/.*"
+  "tools/(ci|installed|programs|tlc)"
   "viewer/page"
   # Users' projects, which are compiled against an installation.
   "examples/(assertions/.*|fetch_content|installed_parts|old_compiler|your_.*)"
+  # Long end-to-end runs of the searches, the examples and the development scripts.
+  "digests"
+  "examples/(locks|profiles|stock)"
+  "scripts/.*"
+  "tools/(campaign|explore)/.*"
   # Tests of the simulator's power to find bugs, most with a bug planted in a copy of the command.
   "examples/tutorial"
-  "sim/check/floors_test"
+  "sim/(check/floors_test|world/plan/fault_rates_test)"
   "tools/.*/planted_.*")
 list(JOIN integration_patterns "|" integration_pattern)
 set(integration_pattern "^(${integration_pattern})$")

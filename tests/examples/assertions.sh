@@ -26,7 +26,7 @@ case $framework in
     [ ! -e /usr/include/catch2/catch.hpp ] || header=catch2/catch.hpp flags=(-lCatch2WithMain) ;;
   catch2_3)
     conda=$top/build/catch2-3
-    [ -d "$conda" ] || { echo "tools/setup integration needs micromamba to install Catch2 3"; exit 77; }
+    [ -d "$conda" ] || { echo "tools/setup needs micromamba to install Catch2 3"; exit 77; }
     flags+=(-isystem "$conda/include" -L "$conda/lib" "-Wl,-rpath,$conda/lib"
       "$conda/lib/libstdc++.so.6") ;;
   googletest)

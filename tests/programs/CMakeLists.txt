@@ -11,6 +11,7 @@ if(NOT SNOWFLK_SANITIZE)
   add_executable(odd_class odd_class.cc)
   target_link_libraries(odd_class PRIVATE snowflk::snowflk snowflk_warnings)
   set_target_properties(odd_class PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+  snowflk_only_for_integration(odd_class)
   foreach(name commands failure_reports odd_class projects rules rules_evidence rules_fit scope
       stores waivers)
     snowflk_program_test(${name})

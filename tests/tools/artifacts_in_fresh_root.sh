@@ -35,8 +35,8 @@ as_user 'python3 -m venv ~/venv; ~/venv/bin/pip install --quiet --no-index dist/
 for prefix in unpacked venv; do
   manual=/home/user/$prefix/share/doc/snowflk
   as_user 'command -v snowflk; snowflk version'
-  as_user "cd; snowflk sim run $manual/scenarios/election/isolated_leader.json --seed 7 | tail -n 1 |
-    grep -Fxf $manual/README.md"
+  as_user "cd; snowflk sim run $manual/scenarios/election/isolated_leader.json --seed 7 |
+    tail -n 1 | grep -Fxf $manual/README.md"
   as_user "cd; code=0; snowflk sim hunt --runs 2000 \
     --node 'MISTAKE=commit python3 $manual/examples/my_raft.py' >hunt || code=\$?
     tail -n 1 hunt; [ \$code = 3 ]"
