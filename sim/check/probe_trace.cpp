@@ -9,8 +9,9 @@ void ProbeTrace::begin_stage(const World& copy, std::string_view action) {
   if (has_ended_) return;
   stage_count_ += 1;
   if (observer() == nullptr) return;
-  observer_->probe_action(copy,
-                          "the run continues on a copy, where a probe " + std::string{action});
+  observer_->probe_action(
+      copy, "the run continues on a copy, where a probe " + std::string{action} +
+                (stages() == 1 ? "" : " (its earlier stages passed, and are not shown)"));
 }
 
 void show_failed_probe(const World& world, const Checks& checks, std::string_view sentence,

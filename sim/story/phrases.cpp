@@ -200,7 +200,7 @@ std::string describe_node_event(const node::NodeEvent& event, const Actor& actor
           [&](const node::WithdrewFromRaft&) {
             return fmt::format(
                 "refuses to vote, campaign or serve: {}",
-                actor.state_differs ? "its state has diverged" : "its log is damaged");
+                actor.state_differs ? "its state has diverged" : "its stored data is damaged");
           },
           [](const node::StatesCompared& e) {
             const char* found = e.differing == 0 ? "all replicas that replied agree again"
@@ -243,7 +243,7 @@ std::string describe_store_event(const bitcask::Event& event) {
                                e.segment, e.offset);
           },
           [](const bitcask::CorruptionFound& e) {
-            return fmt::format("finds corruption in durable data (segment {}, offset {})",
+            return fmt::format("finds corruption in durable data (file number {}, offset {})",
                                e.segment, e.offset);
           },
           [](const bitcask::FileRepaired& e) {

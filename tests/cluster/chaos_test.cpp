@@ -28,6 +28,17 @@ TEST_CASE("an invalid seed or duration is rejected before a node starts") {
   }
 }
 
+TEST_CASE("the demo suggests its own words, and resumes only a node that it has paused") {
+  const Scratch scratch;
+  const std::string input =
+      scratch.file("input", "crash n2\nresume n1\npause n2\nresume n2\nquit\n");
+  const Ran ran = snowflk(scratch, "demo --dir demo", "<" + input);
+  INFO(ran.out << ran.err);
+  CHECK(contains(ran.err, R"(there is no command "crash"; did you mean "kill NODE"?)"));
+  CHECK(contains(ran.out, "node 1 was not paused by the demo"));
+  CHECK(contains(ran.out, "node 2 is running again"));
+}
+
 TEST_CASE("a saved demo resumes after its directory is moved") {
   const Scratch scratch;
   scratch.file("quit", "quit\n");

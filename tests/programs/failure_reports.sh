@@ -25,11 +25,23 @@ sed -i -n '/^the last step and its causes/,$p' out
 says '=> append_entries_reply ('
 says 'the rule in the paper: '
 
+# The causes include an earlier crash, in which the node forgot its vote.
+echo '{"story": "Two votes.", "heal": false, "by_hand": ["timers"], "waive": ["vote_once"],
+  "script": [{"cut": ["1<->3"]}, {"campaign": 1}, {"run": "1s"}, {"crash": 2}, {"restart": 2},
+  {"run": "1s"}, {"campaign": 3}, {"run": "1s"}]}' >forgetful.json
+exits 3 snowflk sim run forgetful.json --node 'MISTAKE=vote python3 my_raft.py'
+grep -qE 'n2  event [0-9]+: .*crash' out || fail "the crash is not among the causes"
+
 echo '{"story": "No majority.", "heal": false, "script": [{"crash": [2, 3]},
   {"until": "leader", "within": "20s"}]}' >stuck.json
 exits 4 snowflk sim run stuck.json "${node[@]}"
 says 'similar lines, which --verbose prints'
 says 'times) deadline reached: starts an election'
+exits 1 snowflk sim gallery stuck.json
+says 'stuck.json is a scenario'
+exits 1 snowflk sim bisect stuck.json stuck.json
+says 'a scenario, not a trace'
+exits 4 snowflk sim run stuck.json "${node[@]}"
 [ "$(wc -l <out)" -le 40 ] || fail "the story is not folded"
 exits 4 snowflk sim run stuck.json --verbose "${node[@]}"
 never_says 'similar lines'

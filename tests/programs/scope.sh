@@ -31,7 +31,10 @@ MISTAKE=vote exits 3 my_raft sim run saved.json --json
 digest=$(grep -oP '"digest":"\K\w+' out)
 MISTAKE=vote exits 3 snowflk sim run saved.json --json --example-raft
 says "$digest"
-says ' --example-raft'
+says ' --example-raft=vote'
+MISTAKE=vote exits 3 snowflk sim run saved.json --example-raft
+exits 3 eval "$(offered 'to repeat it')"
+says "$digest"
 exits 1 snowflk sim run saved.json
 says 'use --example-raft'
 exits 1 my_raft sim run saved.json --example-raft

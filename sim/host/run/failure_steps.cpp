@@ -13,6 +13,7 @@ namespace {
 
 constexpr u64 kLastEventsExamined = 3'000;
 constexpr std::size_t kFailureStepsShown = 8;
+constexpr std::size_t kStepKindsShownPerNode = 3;
 
 class FinalStepCollector final : public sim::scenario::Watcher {
  public:
@@ -58,8 +59,9 @@ class FinalStepCollector final : public sim::scenario::Watcher {
       queue.push_back(step->second.cause);
       queue.push_back(step->second.previous_change);
     }
-    if (!replying_steps_.empty())
+    if (!replying_steps_.empty()) {
       return format_steps("the conflicting replies and their causes", counts_by_event);
+    }
     if (site_.node.nobody()) return format_steps("the last step and its causes", counts_by_event);
     return format_steps(
         fmt::format("the last step of {} before its state was compared, and its causes",
@@ -70,15 +72,18 @@ class FinalStepCollector final : public sim::scenario::Watcher {
   /// A liveness failure has no single cause, so this shows what the nodes kept doing.
   [[nodiscard]] std::string format_last_step_per_kind() const {
     std::map<std::string, u64> last_by_pattern;
+    std::map<NodeId, std::size_t> kinds_by_node;
     std::map<u64, u64> counts_by_event;
     for (const auto& [event, step] : steps_ | std::views::reverse) {
       std::string pattern = step.text;
       std::erase_if(pattern, [](char c) { return c >= '0' && c <= '9'; });
       pattern += sim::story::n(step.node);
-      if (counts_by_event.size() < kFailureStepsShown) last_by_pattern.emplace(pattern, event);
+      std::size_t& kinds = kinds_by_node[step.node];
+      if (kinds < kStepKindsShownPerNode && last_by_pattern.emplace(pattern, event).second)
+        kinds += 1;
       if (last_by_pattern.contains(pattern)) counts_by_event[last_by_pattern[pattern]] += 1;
     }
-    return format_steps("the last steps, one of each kind for each node", counts_by_event);
+    return format_steps("the last kinds of steps of each node", counts_by_event);
   }
 
  private:
@@ -101,6 +106,7 @@ class FinalStepCollector final : public sim::scenario::Watcher {
     const bool is_change = !record.effects->events.empty() || !record.effects->disk.empty() ||
                            world.host(record.node).node->notes(record).is_notable.value_or(false);
     if (is_change || record.stopped) last_change_[record.node] = event;
+    if (record.stopped) last_stops_[record.node] = {event, steps_[event]};
   }
 
   /// The steps whose causes explain the failure, the most important one first.
@@ -112,17 +118,25 @@ class FinalStepCollector final : public sim::scenario::Watcher {
     return {};
   }
 
-  /// `counts_by_event` maps events to the number of similar steps that each stands for.
+  /// `counts_by_event` maps events to the number of similar steps that each stands for. Adds the
+  /// last crash of each listed node: what a node forgets there can cause a failure much later.
   [[nodiscard]] std::string format_steps(std::string_view title,
                                          const std::map<u64, u64>& counts_by_event) const {
     if (counts_by_event.empty()) return {};
-    std::string text = fmt::format("{} (input: events => output):\n", title);
-    for (const auto& [event, count] : counts_by_event) {
-      const DescribedStep& step = steps_.at(event);
-      text += fmt::format("{:>11}  n{}  {}{}\n", sim::story::seconds_text(step.at.value),
-                          step.node.value, count == 1 ? "" : fmt::format("({} times) ", count),
-                          step.text);
+    std::map<u64, std::string> lines;
+    const auto add_line = [&](u64 event, const DescribedStep& step, u64 count) {
+      lines.emplace(event,
+                    fmt::format("{:>11}  n{}  event {}: {}{}\n",
+                                sim::story::seconds_text(step.at.value), step.node.value, event,
+                                count == 1 ? "" : fmt::format("({} times) ", count), step.text));
+    };
+    for (const auto& [event, count] : counts_by_event) add_line(event, steps_.at(event), count);
+    for (const u64 event : std::views::keys(counts_by_event)) {
+      const auto stop = last_stops_.find(steps_.at(event).node);
+      if (stop != last_stops_.end()) add_line(stop->second.first, stop->second.second, 1);
     }
+    std::string text = fmt::format("{} (input: events => output):\n", title);
+    for (const std::string& line : std::views::values(lines)) text += line;
     return text + '\n';
   }
 
@@ -133,6 +147,7 @@ class FinalStepCollector final : public sim::scenario::Watcher {
   bool is_in_probe_ = false;
   std::map<u64, DescribedStep> steps_;  // by event
   std::map<NodeId, u64> last_change_;
+  std::map<NodeId, std::pair<u64, DescribedStep>> last_stops_;  // with their events
 };
 
 }  // namespace

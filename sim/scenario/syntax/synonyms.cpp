@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -46,8 +47,12 @@ constexpr auto kKeySynonyms = std::to_array<KeySynonyms>({
 
 const Key* find_key_by_synonym(const ObjectSchema& form, std::string_view word) {
   if (word.empty()) return nullptr;
+  std::string lower_case{word};
+  for (char& c : lower_case) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
   for (const KeySynonyms& synonyms : kKeySynonyms) {
-    if (std::ranges::count(synonyms.words, word) != 0) return form.find(synonyms.key);
+    if (std::ranges::count(synonyms.words, lower_case) != 0) return form.find(synonyms.key);
   }
   return nullptr;
 }

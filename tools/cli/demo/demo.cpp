@@ -65,6 +65,18 @@ Exit environment_error(const real::Failure& failure) {
   return report_error(Exit::environment, failure.text);
 }
 
+/// Suggests the command for a word that users try, such as a verb of scenarios. May be empty.
+std::string command_suggestion(std::string_view word) {
+  constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {
+      {"crash", "kill"},     {"stop", "kill"},      {"start", "restart"}, {"freeze", "pause"},
+      {"unpause", "resume"}, {"isolate", "cut"},    {"partition", "cut"}, {"split", "cut"},
+      {"heal", "join"},      {"reconnect", "join"}, {"corrupt", "flip"},  {"rot", "flip"}};
+  for (const auto& [synonym, command] : kSynonyms) {
+    if (synonym == word) return fmt::format("; did you mean \"{} NODE\"?", command);
+  }
+  return {};
+}
+
 /// Starts the nodes and handles commands until `quit`.
 class Demo {
  public:
@@ -186,7 +198,8 @@ void Demo::on_line(const std::string& line) {
     handle_node_command(word, command_argument);
   } else {
     if (word != "help") {
-      print_error(fmt::format("there is no command \"{}\"", sim::printable(word.substr(0, 40))));
+      print_error(fmt::format("there is no command \"{}\"{}", sim::printable(word.substr(0, 40)),
+                              command_suggestion(word)));
     }
     printer_.help(server_.address, context_.directory);
   }

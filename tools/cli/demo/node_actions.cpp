@@ -114,6 +114,13 @@ void NodeActions::pause(LocalNode& node) {
 }
 
 void NodeActions::resume(LocalNode& node) {
+  const auto is_paused = [&](const NodeView& view) {
+    return view.id == node.id && view.is_down_or_paused();
+  };
+  if (std::ranges::none_of(recorder_.nodes(), is_paused)) {
+    node.process->signal(SIGCONT);  // The user may have sent SIGSTOP from a shell.
+    return report("refused", node, "was not paused by the demo");
+  }
   record_transition(node, NodeTransition::resumed, "is running again");
   report("resumed", node, "is running again");
   node.process->signal(SIGCONT);

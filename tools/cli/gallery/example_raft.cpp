@@ -34,7 +34,11 @@ Exit run_with_example_raft(const Target& target, const Action& action) {
   }
   const UserCodeGuard code{protocol_of<snowflk_example::MyRaft>()};
   Target example = code.target();
-  example.node_arguments.emplace_back(kExampleRaftFlag);
+  // The commands that a failure report suggests must enable the same bug.
+  const char* const bug = std::getenv("MISTAKE");  // NOLINT(concurrency-mt-unsafe)
+  example.node_arguments.push_back(bug == nullptr || *bug == '\0'
+                                       ? kExampleRaftFlag
+                                       : fmt::format("{}={}", kExampleRaftFlag, bug));
   return action(example);
 }
 

@@ -14,6 +14,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/run_files.hpp"
+#include "sim/host/run/wrong_command.hpp"
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/gallery/gallery_index.hpp"
@@ -93,6 +94,9 @@ void link_to_index(std::string& playground) {
 }
 
 Exit run(const Target& target, const GalleryArguments& arguments) {
+  if (const std::string hint = unexpected_argument_hint(arguments.directory); !hint.empty()) {
+    return fail_with("expected a directory to write the gallery into" + hint);
+  }
   OrExit<Catalogue> catalogue = arguments.scenarios.empty()
                                     ? bundled_catalogue(target)
                                     : catalogue_of(target, arguments.scenarios);

@@ -14,6 +14,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/os/linux.hpp"
+#include "sim/host/run/wrong_command.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -66,7 +67,10 @@ OrExit<ParsedRunFile> read_run_file(const std::string& file) {
   ParsedRunFile read;
   read.text = *std::move(text);
   auto recording = sim::chain::parse_run_file(read.text);
-  if (!recording) return usage_error("{}: {}", file, recording.error());
+  if (!recording) {
+    const auto advice = wrong_command_message(file, read.text, InputFileKind::trace);
+    return usage_error("{}", advice.value_or(fmt::format("{}: {}", file, recording.error())));
+  }
   // The recording borrows from the text, whose bytes stay in place when it is moved.
   read.recording = *std::move(recording);
   return read;

@@ -1,4 +1,5 @@
 // The options for testing other nodes: --node and its settings, and --example-raft.
+#include <cstdlib>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -24,13 +25,17 @@ ActionMiddleware add_node_options(CLI::App& command) {
       .add_flag("--process-per-start", arguments->process_per_start,
                 "Spawn a new --node process each time a node starts")
       ->needs(node);
-  const auto is_example = std::make_shared<bool>(false);
+  const auto example = std::make_shared<std::string>();  // "true" if the flag has no value
   command
-      .add_flag(kExampleRaftFlag, *is_example,
-                "Test the playground's example Raft, with the bug that $MISTAKE names")
+      .add_flag(kExampleRaftFlag, *example,
+                "Test the playground's example Raft; --example-raft=NAME or $MISTAKE enables a bug")
       ->excludes(node);
-  return [arguments, is_example](const Target& target, const Action& action) {
-    if (*is_example) return run_with_example_raft(target, action);
+  return [arguments, example](const Target& target, const Action& action) {
+    if (!example->empty() && *example != "false") {
+      // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
+      if (*example != "true") ::setenv("MISTAKE", example->c_str(), 1);
+      return run_with_example_raft(target, action);
+    }
     return arguments->command.empty() ? action(target)
                                       : run_with_program(target, *arguments, action);
   };

@@ -43,6 +43,7 @@ TEST_CASE("a name that the script defines hides the built-in one") {
 
 TEST_CASE("an unknown key gets a suggestion by its meaning") {
   CHECK(naming_error(R"("script": [{"kill": 1}])").contains("mean \"crash\"? Kills"));
+  CHECK(naming_error(R"("script": [{"Kill": 1}])").contains("mean \"crash\""));
   CHECK(naming_error(R"("script": [{"sleep": "1s"}])").contains("mean \"run\""));
   CHECK(naming_error(R"("script": [{"partition": [1]}])").contains("mean \"split\""));
   CHECK(naming_error(R"("steps": [])").contains("mean \"script\""));
