@@ -83,8 +83,9 @@ struct Digest {
   }
   void add(Bytes bytes) {
     add(bytes.size());
-    for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8)
+    for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8) {
       add(load_le64(bytes.data() + offset));
+    }
     add(load_tail(bytes));
   }
   /// Returns the finalised hash, for printing and comparing.

@@ -38,8 +38,9 @@ u64 siphash13(Bytes bytes, u64 key_low, u64 key_high) {
                  .v1 = key_high ^ 0x646f72616e646f6dULL,
                  .v2 = key_low ^ 0x6c7967656e657261ULL,
                  .v3 = key_high ^ 0x7465646279746573ULL};
-  for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8)
+  for (std::size_t offset = 0; offset + 8 <= bytes.size(); offset += 8) {
     state.add(load_le64(bytes.data() + offset));
+  }
   state.add(load_tail(bytes) | u64{bytes.size()} << 56);
   state.v2 ^= 0xff;
   for (int i = 0; i < 3; ++i) state.round();

@@ -185,8 +185,9 @@ class CommandReplyWriter {
   void write_acl_categories(const CommandSpec& spec) {
     std::vector<std::string_view> all;
     for (const FlagName& flag_entry : kFlagNames) {
-      if ((spec.flags & flag_entry.flag) != 0 && !flag_entry.category.empty())
+      if ((spec.flags & flag_entry.flag) != 0 && !flag_entry.category.empty()) {
         all.push_back(flag_entry.category);
+      }
     }
     if ((spec.flags & kFastCommand) == 0) all.push_back("@slow");
     if ((spec.flags & (kWrite | kReadOnly)) != 0) {

@@ -32,8 +32,9 @@ std::optional<bitcask::RecordLocation> Change::find_derived_record(u32 value_num
   };
   const std::pair derived_key{entry_metadata_.index, value_number};
   const auto found = std::ranges::lower_bound(payload_location_.derived, derived_key, {}, sort_key);
-  if (found == payload_location_.derived.end() || sort_key(*found) != derived_key)
+  if (found == payload_location_.derived.end() || sort_key(*found) != derived_key) {
     return std::nullopt;
+  }
   return found->location;
 }
 

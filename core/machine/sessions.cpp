@@ -126,8 +126,9 @@ std::optional<Sessions> Sessions::load(Bytes snapshot) {
   loaded.bounds_ = *bounds;
   while (!snapshot.empty()) {
     const auto saved = trace::decode<SavedSession>(snapshot);
-    if (!saved || (loaded.size() != 0 && saved->id <= loaded.sessions_.back().id))
+    if (!saved || (loaded.size() != 0 && saved->id <= loaded.sessions_.back().id)) {
       return std::nullopt;
+    }
     loaded.sessions_.push_back({.id = saved->id,
                                 .sequence = saved->sequence,
                                 .used_in = saved->used_in,

@@ -88,8 +88,9 @@ void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
   stop_deadline_ = context.now + shutdown_timeout(options_);
   // A node that is restarting from a snapshot may still have pending requests.
-  if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked_request_count() > 0)
+  if (phase_ == Phase::booting && requests_.in_flight() + requests_.parked_request_count() > 0) {
     return;
+  }
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "shutdown requested");
 }
 

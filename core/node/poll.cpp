@@ -146,8 +146,9 @@ void Parts::poll_storage(const Context& context) {
   const bool was_waiting_for_space = disk_.awaits_space();
   if (const auto why = disk_.check_for_stall(context)) resign_leadership(context, *why, false);
   if (!was_waiting_for_space || disk_.awaits_space()) return;
-  if (requests_.parked_request_count() != 0 || may_append_internal_entry(context, membership_))
+  if (requests_.parked_request_count() != 0 || may_append_internal_entry(context, membership_)) {
     has_more_work_now_ = true;
+  }
 }
 
 /// Gives up leadership: tries one transfer per term, and steps down if that fails. If `waits` is
@@ -316,12 +317,14 @@ void Parts::flush(const Context& context) {
   const bool awaited_derived_flush = awaits_derived_flush(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
   if (awaited_derived_flush && !awaits_derived_flush(context)) has_more_work_now_ = true;
-  if (had_space && disk_.out_of_space(context))
+  if (had_space && disk_.out_of_space(context)) {
     has_more_work_now_ = true;  // A leader must step down.
+  }
   // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
   // snapshot.
-  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations)
+  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) {
     has_more_work_now_ = true;
+  }
   if (!options_.compacts) return;
   if (store_.sealed_segments() != sealed_segments_before || (store_.is_log_idle() && !was_idle)) {
     has_more_work_now_ = true;

@@ -142,8 +142,9 @@ void Raft::check_same_term() const {
     SNOWFLK_ASSERT(hard_state_.voted_for == last_checked_state_.hard_state.voted_for);
   }
   // A term has one leader. This server may lose contact with it, but may not know another one.
-  if (!last_checked_state_.leader.nobody() && !leader_.nobody())
+  if (!last_checked_state_.leader.nobody() && !leader_.nobody()) {
     SNOWFLK_ASSERT(leader_ == last_checked_state_.leader);
+  }
   if (last_checked_state_.role != Role::leader) return;
   // Leader Append-Only: "a leader never overwrites or deletes entries in its log".
   if (role_ != Role::leader) return;

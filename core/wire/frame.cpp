@@ -73,8 +73,9 @@ template <Described T>
 /// Terms never decrease along a log, and no entry has a newer term than the leader that sends it.
 bool is_valid_entry_row(const raft::EntryInfo& entry_info, Term previous_term, Term leader_term) {
   if (entry_info.term < previous_term || entry_info.term > leader_term ||
-      entry_info.term.value == 0)
+      entry_info.term.value == 0) {
     return false;
+  }
   if (entry_info.size > kEntryBytesMax) return false;
   if (entry_info.kind == raft::EntryKind::none || !is_named(entry_info.kind)) return false;
   const bool has_payload = entry_info.kind == raft::EntryKind::command ||

@@ -202,8 +202,9 @@ bool ReplyParser::begin(char type, std::string_view line) {
 
 bool ReplyParser::begin_bulk(char type, std::string_view line) {
   const auto size = parse_integer(line);
-  if (!size || *size < -1 || *size > i64{kBulkBytesMax})
+  if (!size || *size < -1 || *size > i64{kBulkBytesMax}) {
     return fail("invalid RESP bulk string length");
+  }
   if (*size < 0) {
     complete_value(RespValue{});
     return true;
@@ -215,8 +216,9 @@ bool ReplyParser::begin_bulk(char type, std::string_view line) {
 
 bool ReplyParser::begin_aggregate(char type, std::string_view line) {
   const auto count = parse_integer(line);
-  if (!count || *count < -1 || *count > i64{kArgumentsMax})
+  if (!count || *count < -1 || *count > i64{kArgumentsMax}) {
     return fail("invalid RESP array or map length");
+  }
   if (*count < 0) {
     complete_value(RespValue{});
     return true;
@@ -247,8 +249,9 @@ bool ReplyParser::parse_bulk_payload(Bytes unread) {
   scan_position_ = position_;
   bulk_size_ = -1;
   if (bulk_type_ == '=') {
-    if (text.size() < 4 || text[3] != ':')
+    if (text.size() < 4 || text[3] != ':') {
       return fail("RESP verbatim string lacks a format prefix such as 'txt:'");
+    }
     text.remove_prefix(4);
   }
   complete_value(

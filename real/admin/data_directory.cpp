@@ -52,8 +52,10 @@ AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
       return admin_error(AdminError::io, system_failure("open " + path_of(path, *file)).text);
     }
     // A numbered file can safely be reopened later: its name is never reused for another file.
-    if (directory.files_.size() >= open_files_max && bitcask::uses_shared_file_numbers(file->kind))
+    if (directory.files_.size() >= open_files_max &&
+        bitcask::uses_shared_file_numbers(file->kind)) {
       fd.reset();
+    }
     directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
   }
   if (directory.files_.empty()) {

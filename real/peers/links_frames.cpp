@@ -100,8 +100,9 @@ void Links::on_report(Link& link, Bytes bytes) {
 
 void Links::request_report(NodeId peer) {
   Link* link = find_link(peer);
-  if (link == nullptr || link->report_pending || link->minor < wire::Report::kMinProtocolVersion)
+  if (link == nullptr || link->report_pending || link->minor < wire::Report::kMinProtocolVersion) {
     return;
+  }
   link->report_pending = true;
   wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
 }

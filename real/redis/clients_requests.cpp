@@ -49,8 +49,9 @@ bool should_send_reply(Session& session) {
 bool Clients::must_block_request(Client& client, const kv::CommandSpec& spec,
                                  std::span<const Bytes> args) {
   const bool is_read = client.in_flight_kind == RequestKind::read;
-  if (client.in_flight > 0 && !kv::can_pipeline(client.session.last_command, is_read, spec))
+  if (client.in_flight > 0 && !kv::can_pipeline(client.session.last_command, is_read, spec)) {
     return true;
+  }
   if ((spec.flags & kv::kHandledByServer) != 0 && spec.name != "exec") return false;
   return has_memory_pressure() && block_if_over_fair_share(client, spec, args);
 }

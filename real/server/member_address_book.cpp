@@ -42,8 +42,9 @@ bool MemberAddressBook::update(const node::Node& node) {
   std::vector<NodeId> ids = current_member_ids(node);
   members_ = with_addresses(ids);
   if (node.directories().begun()) {
-    for (const bitcask::KnownDirectory& row : directory_table_.known_directories)
+    for (const bitcask::KnownDirectory& row : directory_table_.known_directories) {
       ids.push_back(row.member);
+    }
   }
   peer_list_ = with_addresses(ids);
   return true;
@@ -81,8 +82,9 @@ std::vector<NodeId> MemberAddressBook::current_member_ids(const node::Node& node
     }
     if (!ids.empty()) return ids;
   }
-  for (const bitcask::KnownDirectory& row : directory_table_.known_directories)
+  for (const bitcask::KnownDirectory& row : directory_table_.known_directories) {
     ids.push_back(row.member);
+  }
   return ids;
 }
 

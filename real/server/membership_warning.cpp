@@ -93,8 +93,9 @@ std::string membership_warning(const node::Node& node) {
   }
   std::vector<NodeId> excluded_members;
   for (const NodeId member : node.members().ids()) {
-    if (member != node.options().self && directories.refuses(member))
+    if (member != node.options().self && directories.refuses(member)) {
       excluded_members.push_back(member);
+    }
   }
   if (!excluded_members.empty()) {
     return node::text_of(excluded_members) + (excluded_members.size() == 1 ? " does" : " do") +

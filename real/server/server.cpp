@@ -201,8 +201,9 @@ void Server::log_divergence() {
   std::string warning_text = divergence_warning(node_);
   if (warning_text == logged_divergence_warning_) return;
   if (!warning_text.empty()) log(LogLevel::error, "{}", warning_text);
-  if (warning_text.empty())
+  if (warning_text.empty()) {
     log(LogLevel::warn, "state divergence resolved: all responding members agree");
+  }
   logged_divergence_warning_ = std::move(warning_text);
 }
 

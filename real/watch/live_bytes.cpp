@@ -45,8 +45,9 @@ void LiveBytesScanner::finish(const bitcask::Manifest& manifest) {
     }
   }
   for (const auto& file : manifest.merged) {
-    if (file.number < first_new_file_number_)
+    if (file.number < first_new_file_number_) {
       add_dead_bytes(file.number | bitcask::kMergedBit, file.bytes);
+    }
   }
   live_bytes_by_file_.clear();
   next_keydir_table_ = 0;

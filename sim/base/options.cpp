@@ -24,8 +24,9 @@ std::optional<std::string> validate_network_options(const NetworkOptions& networ
   if (network.straggler_delay > seconds(60)) return "straggler_delay must be at most 60 seconds";
   if (network.late_answer_ppm > kMillion) return "late_answer_ppm is more than a million";
   if (network.late_answer_delay < Duration{0}) return "late_answer_delay must not be negative";
-  if (network.late_answer_delay > seconds(60))
+  if (network.late_answer_delay > seconds(60)) {
     return "late_answer_delay must be at most 60 seconds";
+  }
   if (network.forged_message_ppm > kMillion) return "impossible_ppm is more than a million";
   if (network.delay_min < Duration{0}) return "the minimum delay is negative";
   if (network.delay_mean < Duration{0}) return "the mean delay is negative";
@@ -150,8 +151,9 @@ std::optional<std::string> validate_version_options(const WorldOptions& options)
       return "a node that is not an initial member cannot have a starting log";
     }
   }
-  if (options.versions.size() > options.nodes)
+  if (options.versions.size() > options.nodes) {
     return "the list of node versions is longer than the number of nodes";
+  }
   for (const i64 version : options.versions) {
     if (version < -kVersionOffsetMax || version > kVersionOffsetMax) {
       return "a node's protocol version offset must be from -2 to 2";

@@ -242,8 +242,9 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   if (task.file.kind == bitcask::FileKind::meta && fault_injected_) {
     content->extend_to(task.offset + task.done + bytes);
   }
-  if (task.done == 0 && !bitcask::uses_shared_file_numbers(task.file.kind))
+  if (task.done == 0 && !bitcask::uses_shared_file_numbers(task.file.kind)) {
     content->save_previous_version();
+  }
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_prng_, options_.writeback_ppm);
   if (!sector_faults_.empty()) {

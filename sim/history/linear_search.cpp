@@ -363,9 +363,10 @@ bool LinearSearch::try_next_required(CandidateCursor& cursor, u32 earliest_retur
 LinearSearch::StackFrame LinearSearch::undo_last() {
   const StackFrame last = stack_.back();
   stack_.pop_back();
-  if (best_order_tracker_)
+  if (best_order_tracker_) {
     best_order_tracker_->common_prefix =
         std::min(best_order_tracker_->common_prefix, stack_.size());
+  }
   undo_to(last.undo_size, last.before);
   latest_invocation_ = last.previous_latest_invocation;
   if (participations_[last.op_index] != Participation::repeatable) {

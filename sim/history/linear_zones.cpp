@@ -136,8 +136,9 @@ class ZoneFinder {
       if (latest_ending_zone != nullptr && zone.low() < latest_ending_zone->high()) {
         return conflict_operations(*latest_ending_zone, zone);
       }
-      if (latest_ending_zone == nullptr || zone.high() > latest_ending_zone->high())
+      if (latest_ending_zone == nullptr || zone.high() > latest_ending_zone->high()) {
         latest_ending_zone = &zone;
+      }
     }
     for (const Zone& zone : backward_zones_) {
       const auto after = std::ranges::upper_bound(forward_zones_, zone.low(), {}, &Zone::low);

@@ -66,8 +66,9 @@ class KeySearch {
         return failing_key;
       }
     }
-    if (previous_undecided_count == 1)
+    if (previous_undecided_count == 1) {
       return std::nullopt;  // the only key already had the full budget
+    }
     return search_undecided_keys(steps_max, steps_max);
   }
   [[nodiscard]] bool is_undecided() const { return !undecided_keys_.empty(); }

@@ -43,8 +43,9 @@ void greedy_set_cover(std::span<const Recipe> worlds, const std::vector<Candidat
     queue.pop();
     const Candidate& candidate = candidates[world_index];
     const u64 line_bytes = print(worlds[world_index]).size() + 1;
-    if (result.work + candidate.work > kCorpusWorkMax || bytes + line_bytes > kCorpusBytesMax)
+    if (result.work + candidate.work > kCorpusWorkMax || bytes + line_bytes > kCorpusBytesMax) {
       continue;
+    }
     if (const u64 coverage_per_cost = candidate.coverage_per_cost(covered);
         coverage_per_cost != cached_coverage_per_cost) {
       if (coverage_per_cost != 0) queue.emplace(coverage_per_cost, world_index);

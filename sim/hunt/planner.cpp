@@ -41,8 +41,9 @@ constexpr u64 kFaultsAfterForkMsMax = 3'999;
 
 std::vector<std::string_view> method_names() {
   std::vector<std::string_view> names{kSeedMethod, kForkMethod, kFaultMethod};
-  for (const MutationOperator& mutation_operator : mutation_operators())
+  for (const MutationOperator& mutation_operator : mutation_operators()) {
     names.push_back(mutation_operator.name);
+  }
   return names;
 }
 

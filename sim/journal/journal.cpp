@@ -179,8 +179,9 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
     Loader step{read->steps_[at], default_options};
     JournalInput parsed_input;
     serialize_input(step, parsed_input, files);
-    if (step.failed())
+    if (step.failed()) {
       return std::unexpected{fmt::format("input record {} of the journal is corrupt", at + 1)};
+    }
   }
   return read;
 }

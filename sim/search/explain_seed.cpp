@@ -41,8 +41,9 @@ SeedExplanation explain_seed_failure(const scenario::Scenario& scenario,
   }
   const WorldOptions sufficient_faults = simpler_options(scenario, options, failure, context);
   for (const FaultSource& fault_source : fault_sources()) {
-    if (without(sufficient_faults, fault_source))
+    if (without(sufficient_faults, fault_source)) {
       explanation.sufficient_faults.push_back(fault_source.name);
+    }
   }
   context.pass = "shorter fault injection";
   explanation.failure_inevitable_from =

@@ -52,8 +52,9 @@ class RandomEdit {
   /// none is left. Up to two random nodes are excluded.
   void exchange() {
     std::vector<u32> excluded_nodes;
-    for (i64 remaining = below(3); remaining > 0; --remaining)
+    for (i64 remaining = below(3); remaining > 0; --remaining) {
       excluded_nodes.push_back(random_node());
+    }
     Step exchange_step{Verb::exchange};
     for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
       if (std::ranges::count(excluded_nodes, node) == 0) {

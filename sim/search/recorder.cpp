@@ -308,8 +308,9 @@ RecordedRun Recorder::recording(const scenario::Scenario& original, const WorldO
   scenario.heal = until_healing;
   scenario.manual_scheduling = {"timers", "messages", "disks"};
   if (options.system->uses_peer_connections()) scenario.manual_scheduling.emplace_back("streams");
-  if (read_scheduling_ == ReadScheduling::manual_scheduling)
+  if (read_scheduling_ == ReadScheduling::manual_scheduling) {
     scenario.manual_scheduling.emplace_back("reads");
+  }
   const std::size_t end =
       until_healing ? std::min(steps_before_healing_, steps_.size()) : steps_.size();
   auto fork = original.deviations.forks.begin();

@@ -43,8 +43,9 @@ void insert_scheduling_step(RecordedRun& recording, std::size_t at,
   auto& script = recording.scenario.script;
   std::vector<Step> steps{Step{Verb::manual_scheduling}};
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    if (!is_disk_scripted(recording, node, at))
+    if (!is_disk_scripted(recording, node, at)) {
       steps.push_back(step_of(Verb::release_disk, node, {}));
+    }
   }
   std::erase(event_kinds, "disks");
   if (steps.size() > recording.scenario.nodes) {

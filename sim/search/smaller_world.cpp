@@ -74,8 +74,10 @@ class WorldShrinker {
       const u64 events =
           context_.events - events_before + (scenario_.heal ? next * kEndProbeEvents : 0);
       const u64 attempt_count = std::min(kVariantsPerBatch, runs_left());
-      if (next >= end || events >= kVariantEventBudget || attempt_count == 0 || context_.stopped())
+      if (next >= end || events >= kVariantEventBudget || attempt_count == 0 ||
+          context_.stopped()) {
         return;
+      }
       const auto make_candidate = [&](u64 index) {
         return RecordedRun{.scenario = scenario_, .options = random_variant(best, next + index)};
       };

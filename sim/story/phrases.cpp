@@ -56,8 +56,9 @@ std::string_view why(node::SnapshotAbortReason reason) {
 std::string why(wire::FrameFault fault) {
   if (fault == wire::FrameFault::kind) return "its message type is unknown";
   if (fault == wire::FrameFault::entry) return "an entry in it needs a newer version";
-  if (fault == wire::FrameFault::version)
+  if (fault == wire::FrameFault::version) {
     return "the two nodes' protocol versions are incompatible";
+  }
   return fmt::format("bad {}", name_of(fault));
 }
 
@@ -286,8 +287,9 @@ std::string describe_message_loss(const MessageTypeDropped& lost) {
   if (!lost.from.nobody() && !lost.to.nobody()) {
     links = fmt::format("the link {} -> {}", n(lost.from), n(lost.to));
   }
-  if (lost.over)
+  if (lost.over) {
     return fmt::format("{} messages are delivered again on {}", name_of(lost.message), links);
+  }
   return fmt::format("every {} message is lost on {}", name_of(lost.message), links);
 }
 

@@ -46,8 +46,9 @@ std::string System::unsupported_scope(const Scope& scope) const {
 std::string System::violation_notes(const Violation& violation) const {
   const PropertySpec* property_spec = find_property(violation.property);
   // A scenario's own checks state their rule themselves, and user code may name other properties.
-  if (property_spec == nullptr || property_spec->group == PropertyGroup::simulator)
+  if (property_spec == nullptr || property_spec->group == PropertyGroup::simulator) {
     return violation.details;
+  }
   // The first sentence states the rule. The others give details, for the reference.
   const std::size_t period = property_spec->rule.find(". ");
   const std::string_view rule = period == std::string_view::npos

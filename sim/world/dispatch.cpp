@@ -141,8 +141,9 @@ bool on_stream(World& world, const ScheduledEvent& scheduled_event, StepRecord& 
 
 bool on_wake(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
-  if (scheduled_event.argument != host.wake_generation)
+  if (scheduled_event.argument != host.wake_generation) {
     return false;  // superseded by another wake-up
+  }
   host.wake_at = kEndOfTime;
   if (host.is_deadline_held()) return false;
   if (!host.is_due(world.now())) {
@@ -344,13 +345,15 @@ bool handle_event(World& world, const ScheduledEvent& scheduled_event, StepRecor
 }  // namespace
 
 bool dispatch(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
-  if (scheduled_event.kind == EventKind::recorded)
+  if (scheduled_event.kind == EventKind::recorded) {
     return world.replay().step(world, scheduled_event, record);
+  }
   if (scheduled_event.node != 0) {
     Host& host = world.host(record.node);
     if (is_stale_event(host, scheduled_event)) {
-      if (scheduled_event.kind == EventKind::read_done)
+      if (scheduled_event.kind == EventKind::read_done) {
         host.disk.drop_read(scheduled_event.argument);
+      }
       return false;
     }
     // If a partition still holds earlier messages of this stream, queue this one behind them and

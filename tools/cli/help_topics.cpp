@@ -64,7 +64,7 @@ settings. A rate or a count is named after a key in the tables that follow, with
 | `election`, `heartbeat` | duration | Election timeout range, and heartbeat interval |
 | `park` | duration | How long a node queues a request while it knows no leader |
 | `request` | duration | A node's request timeout |
-| `segment`, `batch`, `cache` | integer | Bytes in a log segment, a group commit and the value cache |
+| `segment`, `batch`, `cache` | integer | Bytes in a log segment, a batch and the value cache |
 | `empty` | fraction | Among the rates: the share of values that are empty |
 | `loyal` | fraction | Among the rates: the share of clients that are pinned to one node |
 )";

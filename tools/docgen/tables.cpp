@@ -44,8 +44,9 @@ void print_recovery_cases() {
 
 template <class Message>
 std::string first_version() {
-  if constexpr (requires { Message::kMinProtocolVersion; })
+  if constexpr (requires { Message::kMinProtocolVersion; }) {
     return std::to_string(Message::kMinProtocolVersion);
+  }
   return "";
 }
 

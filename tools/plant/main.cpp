@@ -103,8 +103,9 @@ bool run(const std::vector<std::string>& args) {
     succeeded = succeeded && !changed.empty();
     std::string concatenated_sources;
     for (const File& file : changed) {
-      if (args[0] == "edit")
+      if (args[0] == "edit") {
         succeeded = write_if_changed(repo_root / file.path, file.text) && succeeded;
+      }
       if (args[0] != "copy") std::cout << args[at] << " " << file.path << "\n";
       concatenated_sources += "#line 1 \"" + file.path + "\"\n" + file.text;
     }

@@ -65,8 +65,9 @@ std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm
   }
   std::vector<Finding> findings;
   const std::string path{archive};
-  if (defined_symbols.empty())
+  if (defined_symbols.empty()) {
     findings.push_back({path, 0, "no symbols at all: is it an archive?"});
+  }
   for (const std::string_view symbol : undefined_symbols) {
     if (defined_symbols.contains(symbol) || is_allowed_symbol(symbol)) continue;
     findings.push_back(

@@ -48,8 +48,9 @@ void Merger::begin(const Records& records, const Store& store, bool merge_aggres
   };
   for (const ManifestSegment& segment_entry : manifest.segments) {
     if (!segment_entry.compacted || segment_entry.is_obsolete_segment ||
-        is_already_merged(segment_entry.segment))
+        is_already_merged(segment_entry.segment)) {
       continue;
+    }
     file_usages_.push_back({.number = segment_entry.segment, .bytes = segment_entry.bytes});
   }
   for (const ManifestFile& file : manifest.merged) {
@@ -109,8 +110,9 @@ void Merger::collect_live_records(const Keydir& keys, u64 records_max) {
     if (!Records::is_on_disk(packed_location) || relocations_.size() >= records_max) return;
     const auto location = RecordLocation::unpack(packed_location);
     const FileUsage* const usage = usage_of(location.segment);
-    if (usage == nullptr || !usage->is_merge_input || (is_sizing_pass_ && location.is_sized()))
+    if (usage == nullptr || !usage->is_merge_input || (is_sizing_pass_ && location.is_sized())) {
       return;
+    }
     relocations_.push_back({.from = packed_location});
     std::ranges::push_heap(relocations_, {}, &Relocation::from);
   });
@@ -190,8 +192,9 @@ void Merger::start_copying(Store& store, Output out) {
   if (relocations_.empty()) return finish(false, store.bounds());
 
   u64 bytes = 0;
-  for (const Relocation& relocation : relocations_)
+  for (const Relocation& relocation : relocations_) {
     bytes += RecordLocation::unpack(relocation.from).length;
+  }
   next_relocation_ = 0;
   read_relocations_end_ = 0;
   const u64 number = store.allocate_file_number();
@@ -207,8 +210,9 @@ void Merger::advance_copy(Instant now, const Store& store, Output out) {
   if (file_.step() == FileWriterState::full) {
     // The disk is full. Still remove fully dead files, which may free space for the next merge.
     for (FileUsage& usage : file_usages_) usage.is_merge_input = usage.live == 0;
-    if (std::ranges::any_of(file_usages_, &FileUsage::is_merge_input))
+    if (std::ranges::any_of(file_usages_, &FileUsage::is_merge_input)) {
       return finish(false, store.bounds());
+    }
     // A smaller merge may fit.
     merge_policy_.copy_bytes_max = std::min(merge_policy_.copy_bytes_max, file_.size()) * 2 / 3;
     file_.close();

@@ -83,11 +83,13 @@ class HintDecoder {
       if (!*chunk) return false;
       const Chunk& decoded_chunk = **chunk;
       if (decoded_chunk.kind == ChunkKind::state) state(decoded_chunk.content);
-      if (decoded_chunk.kind == ChunkKind::rows && !for_each_row(decoded_chunk.content, row))
+      if (decoded_chunk.kind == ChunkKind::rows && !for_each_row(decoded_chunk.content, row)) {
         return false;
+      }
       if (decoded_chunk.kind == ChunkKind::expiries &&
-          !for_each_row(decoded_chunk.content, deadline))
+          !for_each_row(decoded_chunk.content, deadline)) {
         return false;
+      }
       last_chunk_seen_ = !decoded_chunk.has_next_chunk;
       offset += kChunkHeaderBytes + decoded_chunk.content.size();
     }

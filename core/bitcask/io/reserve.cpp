@@ -73,8 +73,9 @@ void Reserve::probe(Output out) {
 }
 
 void Reserve::monitor_free_space(Instant now, bool enabled, u64 directory_bytes_used, Output out) {
-  if (last_space_probe_.found_space_low && now >= last_space_probe_.expires_at)
+  if (last_space_probe_.found_space_low && now >= last_space_probe_.expires_at) {
     last_space_probe_ = {};
+  }
   if (!enabled || last_space_probe_.found_space_low || released_ || bytes_ == 0 ||
       !operations_.empty()) {
     return;

@@ -86,8 +86,9 @@ std::optional<Bytes> Records::value_of(Bytes key, const FetchedValues& fetched_v
 
 /// Adds a key's previous record, if any, to the dead bytes. Returns whether the key existed.
 bool Records::add_dead_bytes(std::optional<u64> keydir_value) {
-  if (keydir_value && is_on_disk(*keydir_value))
+  if (keydir_value && is_on_disk(*keydir_value)) {
     dead_bytes_ += RecordLocation::unpack(*keydir_value).length;
+  }
   return keydir_value.has_value();
 }
 
@@ -126,8 +127,9 @@ void Records::derived_durable(LogIndex index, u32 value_number, RecordLocation l
   prefetch_entries(prefetch_slots(key));
   const u64 keydir_value = kPendingHandleBit | *handle;
   // Repoint the key only if no later command has overwritten it.
-  if (keydir_.replace(key, keydir_value, location.pack()))
+  if (keydir_.replace(key, keydir_value, location.pack())) {
     cache_.put(location, pending_.value(*handle));
+  }
   if (tracks_modified_keys_) {
     if (changes_.replace(key, keydir_value, location.pack())) changed_values_not_on_disk_ -= 1;
     if (frozen_keys_.replace(key, keydir_value, location.pack())) frozen_values_not_on_disk_ -= 1;

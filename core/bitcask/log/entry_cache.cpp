@@ -97,8 +97,9 @@ void EntryCache::grow_bytes(u64 size) {
 
 void EntryCache::grow_payload_ranges() {
   std::vector<PayloadRange> new_ring(std::max<u64>(kPayloadRangesMin, 2 * payload_ranges_.size()));
-  for (u64 position = 0; position < count_; ++position)
+  for (u64 position = 0; position < count_; ++position) {
     new_ring[position] = payload_range(position);
+  }
   payload_ranges_.swap(new_ring);
   first_range_ = 0;
 }

@@ -35,8 +35,9 @@ class LogAnalyzer {
     follow_recovery_batches(newest_incarnation_index);
     classify_discarded_regions();
     find_first_corruption();
-    if (newest_incarnation_index < incarnations_.size() && !out_.corruption)
+    if (newest_incarnation_index < incarnations_.size() && !out_.corruption) {
       retain_newest_group(newest_incarnation_index);
+    }
     return std::move(out_);
   }
 
@@ -112,8 +113,9 @@ class LogAnalyzer {
   }
   [[nodiscard]] bool has_valid_start(std::size_t group_index) const {
     if (group_index >= incarnations_.size() ||
-        incarnations_[group_index].begin == incarnations_[group_index].end)
+        incarnations_[group_index].begin == incarnations_[group_index].end) {
       return false;
+    }
     if (is_partly_compacted(incarnations_[group_index])) return true;
     const SegmentRegion& first = region(incarnations_[group_index].begin);
     return first.has_header() && first.header.is_recovery_batch() &&
@@ -155,8 +157,9 @@ class LogAnalyzer {
     BatchId retained = last_retained_batch(incarnations_[newest_incarnation_index]);
     for (std::size_t group_index = newest_incarnation_index;
          retained.incarnation.value != 0 && !is_compacted(retained);) {
-      while (group_index > 0 && incarnations_[group_index - 1].incarnation > retained.incarnation)
+      while (group_index > 0 && incarnations_[group_index - 1].incarnation > retained.incarnation) {
         group_index -= 1;
+      }
       if (group_index == 0 || incarnations_[group_index - 1].incarnation != retained.incarnation) {
         report_missing_batch(incarnations_[newest_incarnation_index], retained);
         return;

@@ -148,8 +148,9 @@ void Recovery::find_obsolete_files() {
           .push_back(scans_[segment_index].header.segment);
     }
   }
-  for (const u64 segment : unlisted_segments_)
+  for (const u64 segment : unlisted_segments_) {
     unreferenced_files_.push_back({FileKind::segment, segment});
+  }
   for (const FoundFile& found : files_) {
     const bool manifest = found.file.kind == FileKind::manifest;
     if (manifest && found.file.number != meta_.manifest) unreferenced_files_.push_back(found.file);

@@ -163,8 +163,9 @@ void Store::on_disk_error(Lane lane, u64 sequence, DiskError error, Output out) 
                     file_name({FileKind::segment, writer_.segment().segment}) + message,
                 true);
   }
-  if (damage_scan_result_)
+  if (damage_scan_result_) {
     return fail("a file could not be written or synced while repairing corruption" + message, true);
+  }
   fail("a segment could not be created or added to the manifest" + message, true);
 }
 

@@ -91,8 +91,9 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
         for (const ManifestFile& file : manifest.merged) {
           rotation_.schedule_file_removal({FileKind::merged, file.number});
         }
-        for (ManifestSegment& listed_segment : manifest.segments)
+        for (ManifestSegment& listed_segment : manifest.segments) {
           listed_segment.is_obsolete_segment = true;
+        }
         manifest.key_count = snapshot.key_count;
         manifest.snapshot = snapshot.index;
         manifest.start = {.last_index = snapshot.index};
@@ -109,8 +110,9 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
 void Store::pin_files() {
   std::vector<FileId> files;
   for (const ManifestSegment& listed_segment : durable_manifest_.segments) {
-    if (!listed_segment.is_obsolete_segment)
+    if (!listed_segment.is_obsolete_segment) {
       files.push_back({FileKind::segment, listed_segment.segment});
+    }
   }
   for (const ManifestFile& file : durable_manifest_.merged) {
     files.push_back({FileKind::merged, file.number});

@@ -39,8 +39,9 @@ std::optional<std::string> validate_timeouts(const Options& options) {
   if (options.election_timeout_max < options.election_timeout_min) {
     return "the maximum election timeout is less than the minimum";
   }
-  if (options.park_timeout <= Duration{0})
+  if (options.park_timeout <= Duration{0}) {
     return "park_timeout (how long a request waits for a leader) must be positive";
+  }
   if (options.request_timeout <= Duration{0}) return "the request timeout must be positive";
   if (options.drift_ppm_max > kDriftPpmMax) return "the clock drift bound exceeds 50 %";
   return std::nullopt;
@@ -50,10 +51,12 @@ std::optional<std::string> validate_sizes(const Options& options) {
   if (options.segment_bytes < kSegmentBytesMin || options.segment_bytes % kBlockBytes != 0) {
     return "the log segment size must be a multiple of 4096 and at least 65536 bytes";
   }
-  if (options.segment_bytes > bitcask::kSegmentBytesMax)
+  if (options.segment_bytes > bitcask::kSegmentBytesMax) {
     return "the log segment size must be at most 1 GiB";
-  if (options.batch_bytes_max > bitcask::kBatchBytesMax)
+  }
+  if (options.batch_bytes_max > bitcask::kBatchBytesMax) {
     return "the write batch size must be at most 4 MiB";
+  }
   if (options.batch_bytes_max == 0 || options.batch_bytes_max > options.segment_bytes / 4) {
     return "the write batch size must be positive and at most a quarter of the log segment size";
   }

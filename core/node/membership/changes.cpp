@@ -22,8 +22,9 @@ class ConfigurationBuilder {
     const std::string name = text_of(std::vector{change.member});
     const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
     const bool is_member = found != members_.end();
-    if (!is_valid_address(change.address))
+    if (!is_valid_address(change.address)) {
       return "ERR invalid address: expected printable ASCII without spaces";
+    }
     if (change.verb == MemberVerb::add) {
       return is_member ? check_repeated_add(change, *found) : add(change);
     }

@@ -19,8 +19,9 @@ std::optional<DirectoryTable> DirectoryTable::of(LogIndex as_of,
 void DirectoryTable::encode_directory_ids(std::vector<std::byte>& ids) const {
   ids.resize(known_directories.size() * sizeof(u64));
   std::byte* at = ids.data();
-  for (const bitcask::KnownDirectory& known_directory : known_directories)
+  for (const bitcask::KnownDirectory& known_directory : known_directories) {
     at = trace::store(at, known_directory.id);
+  }
 }
 
 const bitcask::KnownDirectory* DirectoryTable::find(NodeId member) const {

@@ -131,8 +131,9 @@ bool Membership::awaits_handshake(const Context& context, const wire::Frame& fra
   if (!context.options.always_sends_handshake || directories_.announced_id_of(frame.from) != 0) {
     return false;
   }
-  if (std::min(frame.minor, context.options.version) < wire::Directories::kMinProtocolVersion)
+  if (std::min(frame.minor, context.options.version) < wire::Directories::kMinProtocolVersion) {
     return false;
+  }
   if (std::holds_alternative<wire::Forward>(frame.body) ||
       std::holds_alternative<wire::ForwardReply>(frame.body) ||
       std::holds_alternative<wire::Introduction>(frame.body)) {

@@ -25,8 +25,9 @@ bool MemberDirectories::is_initial_member(NodeId node) const {
 void MemberDirectories::set_id(NodeId member, u64 id) {
   const auto known_directory =
       std::ranges::find(latest_state_.table.known_directories, member, &KnownDirectory::member);
-  if (known_directory != latest_state_.table.known_directories.end())
+  if (known_directory != latest_state_.table.known_directories.end()) {
     *known_directory = {.member = member, .id = id};
+  }
 }
 
 void MemberDirectories::set_own_id(u64 id) {
@@ -93,8 +94,9 @@ std::optional<bitcask::DirectoryIds> MemberDirectories::begin_persist() {
     if (table.has_membership_changed()) ids.members = table.known_directories;
     return ids;
   }
-  for (const KnownDirectory& known_directory : table.known_directories)
+  for (const KnownDirectory& known_directory : table.known_directories) {
     ids.ids.push_back(known_directory.id);
+  }
   return ids;
 }
 
@@ -115,8 +117,9 @@ void MemberDirectories::mark_directory_ids_lost() {
 }
 
 void MemberDirectories::discard_own_id(u64 entropy) {
-  for (KnownDirectory& known_directory : latest_state_.table.known_directories)
+  for (KnownDirectory& known_directory : latest_state_.table.known_directories) {
     known_directory = {.member = known_directory.member};
+  }
   set_own_id(bitcask::directory_id(entropy));
   latest_state_.begun = latest_state_.early = false;
   latest_state_.had_log_before_id = true;
@@ -328,8 +331,9 @@ void MemberDirectories::forget(NodeId member) {
 void MemberDirectories::bootstrap_if_all_agree() {
   const auto& known_directories = durable_state_.table.known_directories;
   if (joins_existing_cluster_ || latest_state_.table.known_directories != known_directories) return;
-  if (std::ranges::find(known_directories, 0U, &KnownDirectory::id) != known_directories.end())
+  if (std::ranges::find(known_directories, 0U, &KnownDirectory::id) != known_directories.end()) {
     return;
+  }
   if (missing().empty()) latest_state_.begun = true;
 }
 

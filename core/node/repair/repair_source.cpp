@@ -48,8 +48,9 @@ std::optional<RepairSource::AddressedReply> RepairSource::serve_entry(NodeId pee
                                          .size = entry.size,
                                          .crc = store.crc_at(index),
                                          .kind = static_cast<u8>(entry.kind)};
-  if (const auto payload = store.payload(index))
+  if (const auto payload = store.payload(index)) {
     return found_reply(peer, index, entry_metadata, *payload);
+  }
   return read({.peer = peer,
                .index = index,
                .read_location = store.payload_location(index),

@@ -63,8 +63,10 @@ void VoterClocks::request_clock_readings(const Context& context, const Versions&
   if (context.now < last_clock_poll_at_ + poll_interval) return;
   last_clock_poll_at_ = context.now;
   for (const NodeId peer : context.members.ids()) {
-    if (peer == context.options.self || versions.of(peer) < wire::ClockReading::kMinProtocolVersion)
+    if (peer == context.options.self ||
+        versions.of(peer) < wire::ClockReading::kMinProtocolVersion) {
       continue;
+    }
     if (can_probe(context, versions, peer)) {
       send_clock(context, peer, wire::ClockProbe{context.term(), context.now, context.wall, true});
     } else {

@@ -115,8 +115,9 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   if (!context.raft->transferee().nobody()) return AdmitResult::wait;
   if (!deps.replicator.clock().is_synchronized(context)) return AdmitResult::wait;
   const bool consumes_disk_space = needs_space(command_info);
-  if (consumes_disk_space && !deps.disk.majority_has_space(context))
+  if (consumes_disk_space && !deps.disk.majority_has_space(context)) {
     return refuse(machine::kDiskFullText);
+  }
   if (consumes_disk_space && deps.disk.is_full()) {
     if (deps.disk.expects_other_leader(context)) return AdmitResult::wait;
     return refuse(machine::kDiskFullText);

@@ -76,8 +76,9 @@ std::optional<SnapshotKeyRecord> consume_key_record(Bytes& part) {
                                .value = std::nullopt,
                                .damaged = value_bytes == kCorruptValueMarker};
   if (has_value) key_record.value = part.subspan(kKeyRecordHeaderBytes + key_bytes, value_bytes);
-  if (deadline_bytes != 0)
+  if (deadline_bytes != 0) {
     key_record.deadline = bitcask::load_le<u64>(part.data() + end - deadline_bytes);
+  }
   part = part.subspan(end);
   return key_record;
 }

@@ -262,8 +262,9 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
 
 bool SnapshotSender::corrupt_record_is_live(const bitcask::Keydir& keys) const {
   return std::ranges::any_of(buffered_hint_entries_, [&](const HintEntry& entry) {
-    if (entry.is_loaded || entry.packed_value_location != corrupt_record_location_.pack())
+    if (entry.is_loaded || entry.packed_value_location != corrupt_record_location_.pack()) {
       return false;
+    }
     const auto slot = keys.find(Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes));
     return slot && bitcask::Records::is_on_disk(*slot) &&
            bitcask::RecordLocation::unpack(*slot).is_same_record(corrupt_record_location_);

@@ -34,8 +34,9 @@ void append_extension(const raft::Configured* configured, const DirectoryTable& 
   std::vector<std::byte> members;
   std::vector<std::byte> saved_sessions;
   if (configured != nullptr) configured->configuration.encode(configuration);
-  if (table.has_membership_changed())
+  if (table.has_membership_changed()) {
     bitcask::encode_known_directories(table.known_directories, members);
+  }
   sessions.save(saved_sessions);
   trace::encode(
       EncodedSnapshotExtension{.configured = configured != nullptr ? configured->index : LogIndex{},
@@ -57,8 +58,9 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
   auto known_directories = bitcask::decode_known_directories(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
   if (!known_directories || !sessions ||
-      known_directories->empty() != (encoded->as_of_term == Term{}))
+      known_directories->empty() != (encoded->as_of_term == Term{})) {
     return std::nullopt;
+  }
   SnapshotExtension extension{.table = {.as_of = state.as_of,
                                         .as_of_term = encoded->as_of_term,
                                         .known_directories = *std::move(known_directories)},

@@ -177,8 +177,9 @@ struct CallOf {
   static Result result([[maybe_unused]] const Received& received) {
     if constexpr (!std::is_void_v<Result>) {
       Result value{};
-      if (!receive(received, value))
+      if (!receive(received, value)) {
         throw CommandError{"the reply does not match the command's result type"};
+      }
       return value;
     }
   }

@@ -68,8 +68,9 @@ class ExactJsonBuilder {
 
  private:
   void record_line() {
-    if (element_lines_ != nullptr && open_containers_.size() == 1)
+    if (element_lines_ != nullptr && open_containers_.size() == 1) {
       element_lines_->push_back(position_.line);
+    }
   }
   bool scalar(Json value) {
     record_line();

@@ -76,8 +76,9 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
                                 : class_by_hash_.find(entry.payload_hash);
     const bool is_client_command = class_index != HashIndex::kNone;
     if (!is_client_command && entry.payload_hash != kNoOp) return false;
-    if (is_client_command)
+    if (is_client_command) {
       payload_classes_[class_index].command.keeps_ttl = class_index == keep_ttl_class;
+    }
     // A WATCH is checked as a read, even if it went through the log.
     class_by_entry_.push_back(
         is_client_command && !payload_classes_[class_index].command.reads_only() ? class_index

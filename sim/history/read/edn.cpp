@@ -163,8 +163,9 @@ EdnReader::Result EdnReader::parse_hash_prefix(u32 depth) {
   if (remaining_text_.starts_with('{')) return parse_collection('}', Edn::Kind::set, depth);
   if (remaining_text_.starts_with('#') || remaining_text_.starts_with('\'')) return parse_atom();
   if (remaining_text_.starts_with('"')) return take_symbol(quoted_string_size(remaining_text_));
-  if (remaining_text_.starts_with('<'))
+  if (remaining_text_.starts_with('<')) {
     return take_symbol(std::min(remaining_text_.find('>'), remaining_text_.size() - 1) + 1);
+  }
   if (remaining_text_.starts_with('_')) {
     advance(1);
     if (auto discarded = value(depth + 1); !discarded) return discarded;

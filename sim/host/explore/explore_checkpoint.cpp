@@ -37,8 +37,9 @@ void CheckpointFields::text(std::string_view key, std::string& value) {
 
 void CheckpointFields::pairs(std::string_view key, std::map<u64, u64>& value) {
   std::vector<u64> keys_and_values;
-  for (const auto& [first, second] : value)
+  for (const auto& [first, second] : value) {
     keys_and_values.insert(keys_and_values.end(), {first, second});
+  }
   const Json& list = read_or_write(key, keys_and_values);
   const bool is_valid = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
   expect(is_valid, key, "a list of whole numbers");

@@ -79,8 +79,9 @@ class FinalStepCollector final : public sim::scenario::Watcher {
       std::erase_if(pattern, [](char c) { return c >= '0' && c <= '9'; });
       pattern += sim::story::n(step.node);
       std::size_t& kinds = kinds_by_node[step.node];
-      if (kinds < kStepKindsShownPerNode && last_by_pattern.emplace(pattern, event).second)
+      if (kinds < kStepKindsShownPerNode && last_by_pattern.emplace(pattern, event).second) {
         kinds += 1;
+      }
       if (last_by_pattern.contains(pattern)) counts_by_event[last_by_pattern[pattern]] += 1;
     }
     return format_steps("the last kinds of steps of each node", counts_by_event);

@@ -129,8 +129,9 @@ SimResult first_failure(const Target& target, const TestCall& call) {
   const auto failed_run =
       call.seeds ? run_until_failure(call, run->loaded, *call.seeds, kDefaultRerunPpm, driver)
                  : run_until_failure(call, run->loaded, {run->seed, run->seed}, rerun_ppm, driver);
-  if (driver.failed_to_start())
+  if (driver.failed_to_start()) {
     return make_sim_result("environment", "cannot start a worker process");
+  }
   SimResult result = make_sim_result("pass", "");
   result.worlds = driver.summary().passed;
   for (const auto& [answered, without_error] : driver.summary().answers) {

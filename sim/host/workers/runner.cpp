@@ -230,8 +230,9 @@ class WorkerProcessPool {
 
   void assign_next_seed(Worker& worker, u64 next_seed_to_emit) {
     const u64 seeds_ahead_max = 64 * workers_.size();  // limits buffered out-of-order results
-    if (worker.seed || all_seeds_assigned_ || next_seed_ - next_seed_to_emit > seeds_ahead_max)
+    if (worker.seed || all_seeds_assigned_ || next_seed_ - next_seed_to_emit > seeds_ahead_max) {
       return;
+    }
     assign(worker, next_seed_);
     if (next_seed_ == range_.last) all_seeds_assigned_ = true;
     next_seed_ += 1;

@@ -184,8 +184,9 @@ std::vector<u64> coverage_case_counts(const FaultCoverageCounts& counts) {
     case_counts.push_back(counts.hits_by_fault_and_phase[fault][phase]);
   });
   for (const u8 outcomes : counts.point_outcomes) {
-    for (const u8 outcome_bit : kOutcomeBits)
+    for (const u8 outcome_bit : kOutcomeBits) {
       case_counts.push_back((outcomes & outcome_bit) != 0 ? 1 : 0);
+    }
   }
   return case_counts;
 }

@@ -161,8 +161,9 @@ ParseError locate_option_error(const Scenario& scenario, const WorldOptions& opt
                                std::string reason) {
   WorldOptions with_newer_release = options;
   with_newer_release.node.minor = node_defaults(kNewestScenarioFormat).minor;
-  if (defaults_to_old_release(scenario) && !invalid(with_newer_release))
+  if (defaults_to_old_release(scenario) && !invalid(with_newer_release)) {
     reason += ": " + release_key_hint();
+  }
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {

@@ -35,10 +35,12 @@ StartingLog starting_log(const Value& state) {
 
 /// Makes entry 1 a configuration with these learners. Returns an error message, or "".
 std::string_view add_learners(const Value& learners, u64 initial_members, StartingLog& log) {
-  if (log.entry_terms.empty())
+  if (log.entry_terms.empty()) {
     return "\"learners\" turns entry 1 into a configuration entry, so \"log\" must not be empty";
-  if (log.members.contains(1))
+  }
+  if (log.members.contains(1)) {
     return "\"learners\" and \"members\" both set the configuration in entry 1";
+  }
   const auto number = [](const Value& item) { return u64{initial_node_number(item)}; };
   if (std::ranges::any_of(learners.items, [&](u64 id) { return id > initial_members; }, number)) {
     return "only an initial member can be a learner at the start";

@@ -135,8 +135,9 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
                     .operations = count_operations(run.world.history(), run.history_events_at_heal),
                     .warnings = run.checks->warnings()};
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
-    if (run.fault_counts[at] != 0)
+    if (run.fault_counts[at] != 0) {
       evidence.faults.emplace(fault_counter_name(at), run.fault_counts[at]);
+    }
   }
   if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
   if (const auto* states = run.world.system().declared_states(options.user_code)) {

@@ -104,8 +104,9 @@ Mismatch raft_state_mismatch(const ScenarioExpectation& expectation, const RaftV
 Mismatch field_mismatch(const ScenarioExpectation& expectation, const SimNode& node,
                         const std::string& node_name) {
   constexpr std::size_t kShownBytes = 200;
-  if (node.raft() == nullptr)
+  if (node.raft() == nullptr) {
     return fmt::format("{} has not finished recovery from disk", node_name);
+  }
   std::vector<std::string> field_texts;  // alternating field names and values
   node.user_state_machine()->show(field_texts);
   for (std::size_t at = 0; at + 1 < field_texts.size(); at += 2) {

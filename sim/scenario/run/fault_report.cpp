@@ -171,8 +171,9 @@ void add_fault_counts(const FaultCounts& run, FaultCounts& sum) {
 std::string format_fault_counts(const FaultCounts& fault_counts) {
   std::string text;
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
-    if (fault_counts[at] != 0)
+    if (fault_counts[at] != 0) {
       text += fmt::format(" {}={}", fault_counter_name(at), fault_counts[at]);
+    }
   }
   return text.empty() ? "nothing" : text.substr(1);
 }

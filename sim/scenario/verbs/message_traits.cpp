@@ -103,8 +103,9 @@ std::string describe_message_filters(const MessageArgs& filter) {
   if (filter.term) phrase += fmt::format(" of term {}", *filter.term);
   if (filter.last_entry) phrase += fmt::format(" up to entry {}", *filter.last_entry);
   if (filter.entries) phrase += *filter.entries ? " with entries" : " without entries";
-  if (filter.granted)
+  if (filter.granted) {
     phrase += *filter.granted ? " that accepts the request" : " that rejects the request";
+  }
   return phrase;
 }
 

@@ -82,8 +82,9 @@ void print_logs(RunState& run, std::span<const NodeId> nodes) {
       found->second += fmt::format(" n{}", node.value);
     }
   }
-  for (const auto& [log_text, names] : nodes_by_log)
+  for (const auto& [log_text, names] : nodes_by_log) {
     run.narrate(fmt::format("{}: {}", names, log_text));
+  }
 }
 
 // Automatically scheduled events (reads, starts, connections, client messages) complete almost

@@ -197,8 +197,9 @@ bool do_campaign(RunState& run, const Step& step) {
     return true;
   };
   if (!step.args<CampaignArgs>().pre_vote) {
-    if (role == "leader")
+    if (role == "leader") {
       return run.mistake(step, run.bindings.print(node) + " is already the leader");
+    }
     run.controls().inject_input(node, ScriptedInput::campaign);
     return run.run_scripted_events() && report_campaign_outcome();
   }

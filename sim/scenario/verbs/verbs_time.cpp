@@ -31,8 +31,9 @@ bool has_new_leader(const RunState& run) {
 // A disk operation that the script holds does not count as in flight.
 bool is_busy(const Host& host) {
   for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-    if (!host.disk.tasks(lane).empty() && host.disk.next_held_operation(lane) == nullptr)
+    if (!host.disk.tasks(lane).empty() && host.disk.next_held_operation(lane) == nullptr) {
       return true;
+    }
   }
   return host.running && !host.paused && host.deadline == Instant{0} && !host.is_deadline_held();
 }

@@ -163,8 +163,9 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
   const auto make_error = [](const char* message) { return std::unexpected(std::string(message)); };
   SavedSearchReader in{source};
   if (in.word() != kSavedSearchMagic) return make_error("the file is not a saved search");
-  if (in.word() != kVersion)
+  if (in.word() != kVersion) {
     return make_error("the saved search has an unsupported format version");
+  }
   if (in.word() != hash64(as_bytes(build), kVersion)) {
     return make_error("the search was saved by another build, whose reachable states may differ");
   }

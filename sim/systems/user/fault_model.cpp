@@ -82,8 +82,9 @@ std::optional<std::string> invalid(const stores::Survives& fault_model) {
 void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   for (const FaultClassSpec& spec : kFaultClassSpecs) {
-    if (!fault_model_allows(spec.kind, fault_model, options.nodes))
+    if (!fault_model_allows(spec.kind, fault_model, options.nodes)) {
       faults.*spec.every = Duration{0};
+    }
   }
   faults.clock_leap = Duration{0};
   if (faults.permanent_faults_max != 0) {

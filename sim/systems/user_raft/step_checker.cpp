@@ -162,8 +162,9 @@ Finding UserRaftStepChecker::check_commit(const World& world, const StepView& vi
          view.log->term_at(own_term_index) != view.term) {
     own_term_index = own_term_index.next();
   }
-  if (world.is_majority(nodes_with_entry_in_log(world, own_term_index, view.term)))
+  if (world.is_majority(nodes_with_entry_in_log(world, own_term_index, view.term))) {
     return std::nullopt;
+  }
   return make_step_violation(
       view, "commit_restriction",
       commit_message(fmt::format("node {} lacks it, and no majority has an entry of term {}",

@@ -74,8 +74,9 @@ void StoreNode::reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTim
                               scheduled_event);
   }
   backlog.clear();
-  for (const auto& [sort_key, scheduled_event] : backlog_by_source)
+  for (const auto& [sort_key, scheduled_event] : backlog_by_source) {
     backlog.push_back(scheduled_event);
+  }
 }
 
 void StoreNode::walk_reported_state(state::Visitor& visitor) const {

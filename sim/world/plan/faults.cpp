@@ -55,8 +55,9 @@ void Faults::begin(Schedule& schedule) {
 void Faults::set_chaos(Duration every, Schedule& schedule) {
   schedule.cancel(EventKind::fault);
   is_scripted_ = true;
-  for (const FaultClassSpec& fault_spec : kFaultClassSpecs)
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) {
     options_.*fault_spec.every = Duration{0};
+  }
   // Four fault classes share the rate equally. Crash and pause intervals are per node.
   options_.partition_every = every * 4;
   options_.process_crash_every = options_.machine_crash_every = options_.pause_every =
@@ -109,12 +110,14 @@ Fault Faults::draw_targeted(NodeId triggering_node, NodeId leader) {
       leader.nobody() || leader == triggering_node ? draw_node(streams, {}) : leader;
   const NodeId target = streams.target_prng.chance({1, 3}) ? peer : triggering_node;
   u64 sum = 0;
-  for (const FaultClassSpec& fault_spec : kFaultClassSpecs)
+  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) {
     sum += targeted_weight(fault_spec, target);
+  }
   u64 remaining_weight = streams.target_prng.below(sum);
   const FaultClassSpec* fault_spec = kFaultClassSpecs.data();
-  for (; remaining_weight >= targeted_weight(*fault_spec, target); ++fault_spec)
+  for (; remaining_weight >= targeted_weight(*fault_spec, target); ++fault_spec) {
     remaining_weight -= targeted_weight(*fault_spec, target);
+  }
 
   Fault fault;
   fault.kind = fault_spec->kind;

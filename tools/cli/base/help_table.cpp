@@ -470,8 +470,9 @@ const CommandHelp* help_of(std::string_view command) {
 std::string_view value_name(std::string_view command, std::string_view option) {
   for (const ValueName& value_name_entry : kValueNames) {
     if (value_name_entry.option == option &&
-        (value_name_entry.command.empty() || value_name_entry.command == command))
+        (value_name_entry.command.empty() || value_name_entry.command == command)) {
       return value_name_entry.value;
+    }
   }
   return {};
 }

@@ -165,8 +165,9 @@ Exit ChaosTest::finish() {
     out.line(verdict.sentence);
     const auto history = sim::write_history(history_, sim::HistoryFormat::ndjson);
     files_written = history && save_file(name + ".ndjson", *history, Backup::always);
-    if (files_written)
+    if (files_written) {
       out.line(fmt::format("client history: {}.ndjson (input for sim check)", name));
+    }
   }
   const std::string run = recorder_.serialize_for_report(
       "Random faults were injected into real nodes while five clients used them.", repro,

@@ -72,8 +72,9 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
                                  .disabled_features = {arguments.disabled_features.begin(),
                                                        arguments.disabled_features.end()}};
   const auto kinds = node_kinds(hunt_target, options.disabled_features);
-  if (kinds.empty())
+  if (kinds.empty()) {
     return usage_error("--without: every kind of node is excluded, so there is nothing to test");
+  }
   const auto scope_error =
       sim::system_of(hunt_target.user_code, kinds[0]->mode).unsupported_scope(hunt_target.scope);
   if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));

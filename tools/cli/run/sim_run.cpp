@@ -247,8 +247,9 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
       with_scope(with_generator(load_scenario(target, arguments.scenario), arguments.generator),
                  arguments.scope);
   if (!loaded) return loaded.error();
-  if (const std::string error_message = validate_output_files(arguments); !error_message.empty())
+  if (const std::string error_message = validate_output_files(arguments); !error_message.empty()) {
     return fail_with(error_message);
+  }
   if (const auto note = sim::scenario::find_feature_needing_newer_release(loaded->scenario)) {
     warn(sim::scenario::describe(loaded->name, *note));
   }

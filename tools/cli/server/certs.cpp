@@ -70,8 +70,9 @@ real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOp
   for (const std::string& name : options.clients) requests.push_back({.name = "client-" + name});
   for (CertificateRequest& request : requests) {
     request.days = options.days;
-    if (auto check_result = request.check(); !check_result)
+    if (auto check_result = request.check(); !check_result) {
       return std::unexpected{check_result.error()};
+    }
   }
   return requests;
 }
@@ -80,8 +81,9 @@ real::Result<std::vector<CertificateRequest>> certificate_requests(const CertsOp
 void warn_if_unusable(const real::TlsFiles& files) {
   const auto context = real::TlsContext::load(files);
   const std::string reason = context ? context->verification_error() : context.error().text;
-  if (!reason.empty())
+  if (!reason.empty()) {
     print_error(fmt::format("warning: {} cannot be used: {}", files.cert, reason));
+  }
 }
 
 /// Issues or renews a certificate, or keeps the existing one. Returns a message that says which.

@@ -101,8 +101,9 @@ std::vector<std::string> cluster_warnings(const ClusterView& view) {
       if (!what.empty()) warnings.push_back(fmt::format("member {}: {}", node.number("id"), what));
     };
     warn(real::describe_security_mismatch(node, members));
-    if (node.number("reload_failed") != 0)
+    if (node.number("reload_failed") != 0) {
       warn("its last configuration reload failed: see its log");
+    }
     warn(node.text("lease"));
     warn(real::clock_skew_warning(node, members));
   }

@@ -118,8 +118,9 @@ real::Result<void> JournalFile::create_file(u64 first) {
   }
   const u64 size = std::max(target_bytes_, first * 2 + target_bytes_ / 2);
   const int fallocate_error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
-  if (fallocate_error != 0)
+  if (fallocate_error != 0) {
     return real::fail_errno("reserve space for the journal " + path_, fallocate_error);
+  }
   map_ = GuardedMap::make(file_.get(), size);
   if (!map_) return real::fail_errno("map the journal " + path_);
   effects_digest_ = {};
@@ -153,8 +154,9 @@ real::Result<void> JournalFile::rotate(const node::Node& node) {
   if (auto created = create_file(header_record_.size() + state.size()); !created) return created;
   append_record(header_record_);
   append_record(state);
-  if (GuardedMap::is_detached_from_file())
+  if (GuardedMap::is_detached_from_file()) {
     return std::unexpected{unwritable_journal(path_ + ".new")};
+  }
   if (!truncated) {
     if (auto archive_result = rename_journal(path_, path_ + ".old"); !archive_result) {
       return archive_result;

@@ -36,8 +36,9 @@ Exit await_member(real::AdminClient& client, Duration timeout, NodeId id, const 
   const auto plan = [&](const ClusterView& view, const real::StatusReport& leader,
                         u64) -> PlanStep {
     if (target_commit_index == 0) target_commit_index = leader.number("commit");
-    if (auto wait = real::wait_for_member(id, target_commit_index, view, leader))
+    if (auto wait = real::wait_for_member(id, target_commit_index, view, leader)) {
       return *std::move(wait);
+    }
     const std::vector<std::string> problems = cluster_problems(view);
     if (problems.empty()) return {StepKind::done, done};
     // Give the other members a moment to learn of the leader. Report problems that outlast this.

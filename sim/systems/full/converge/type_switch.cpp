@@ -11,8 +11,9 @@ namespace snowflk::sim {
 Finding check_version_switch(const World& world) {
   const u32 newest_version_number = world.options().type->newest_version();
   const NodeId leader = world.leader();
-  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kMinProtocolVersion)
+  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kMinProtocolVersion) {
     return {};
+  }
   const u32 active_version = full_node(world, leader).replica().machine().type_version();
   if (active_version == newest_version_number) return {};
   std::string message = fmt::format(

@@ -171,8 +171,9 @@ class CountingConnection {
     u64 followers_with_entry = 0;
     for (const NodeId id : raft->configuration().ids()) {
       if (id == node_) continue;
-      if (raft->role() == raft::Role::leader)
+      if (raft->role() == raft::Role::leader) {
         match_indexes.push_back(raft->progress(id).match_index);
+      }
       const Host& host = world.host(id);
       if (host.node->raft() == nullptr || host.disk.has_had_data_fault() ||
           host.node->durable_index() >= index) {

@@ -165,8 +165,9 @@ class FullDiskProbe {
           const u64 merged_bytes =
               bitcask::merged_file_size(live_bytes_by_segment[manifest_segment.segment]);
           if (!manifest_segment.compacted || manifest_segment.is_obsolete_segment ||
-              manifest_segment.segment > last_segment)
+              manifest_segment.segment > last_segment) {
             return false;
+          }
           return merged_bytes <= reserve_bytes_ / 2 &&
                  3 * merged_bytes <= 2 * manifest_segment.bytes;
         });

@@ -51,8 +51,9 @@ const char* run_on_timers_only(const Host& host, node::Now now, bool requests_sh
                                        ? "not stop in time"
                                        : pending_work_failure_text(copy, host.disk.is_reading());
     const Instant wake_at = effects.deadline;
-    if (failure_if_stuck == nullptr || wake_at > limit || steps == kStepsMax)
+    if (failure_if_stuck == nullptr || wake_at > limit || steps == kStepsMax) {
       return finish(failure_if_stuck);
+    }
     // Wake the node early to detect a timeout that fires before its requested deadline. Allow one
     // heartbeat of slack, because a leader checks some timeouts only when it sends heartbeats.
     const Instant early_wake_at = wake_at - options.heartbeat_interval;
@@ -73,8 +74,9 @@ Finding probe_timeouts(const World& world, NodeId id, bool requests_shutdown,
   const Host& host = world.host(id);
   const VirtualTime at = world.now();
   if (!host.running || host.paused) return std::nullopt;
-  if (pending_work_failure_text(full_node(host), host.disk.is_reading()) == nullptr)
+  if (pending_work_failure_text(full_node(host), host.disk.is_reading()) == nullptr) {
     return std::nullopt;
+  }
   checked.note("ends_in_time");
   const auto view = NodeProbeView::begin(trace, world, id, "silences its peers and its disk");
   const char* failure =

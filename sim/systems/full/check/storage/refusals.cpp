@@ -43,8 +43,9 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId previous, const Disk&
 /// file for a stale copy (docs/build-on/FORMAT.md).
 bool loss_makes_metadata_appear_stale(bitcask::FileId lost_file_id, const Disk& disk) {
   if (lost_file_id.kind != FileKind::manifest ||
-      !disk.has({lost_file_id.kind, lost_file_id.number + 1}))
+      !disk.has({lost_file_id.kind, lost_file_id.number + 1})) {
     return false;
+  }
   bitcask::MetaSlots slots;
   for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
     bitcask::read_meta_file(disk.bytes_at({FileKind::meta, number}, 0, bitcask::kMetaBytes), number,

@@ -70,8 +70,9 @@ Finding RetentionLimits::observe(const StepView& view) {
     u64 non_log_bytes = 0;
     u64 log_bytes = 0;
     for (const auto& manifest_segment : store.durable_manifest().segments) {
-      if (!manifest_segment.is_obsolete_segment)
+      if (!manifest_segment.is_obsolete_segment) {
         (manifest_segment.compacted ? non_log_bytes : log_bytes) += manifest_segment.bytes;
+      }
     }
     for (const auto& file : store.durable_manifest().merged) non_log_bytes += file.bytes;
     for (const auto& hint : store.durable_manifest().hints) non_log_bytes += hint.bytes;
