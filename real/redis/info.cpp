@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <filesystem>
 #include <fstream>
 
@@ -44,7 +43,7 @@ u64 allocated_bytes() {
     std::size_t arena, ordblks, smblks, hblks, hblkhd, usmblks, fsmblks, uordblks, fordblks,
         keepcost;
   };
-  const auto query = std::bit_cast<MallocInfo (*)()>(::dlsym(RTLD_DEFAULT, "mallinfo2"));
+  const auto query = reinterpret_cast<MallocInfo (*)()>(::dlsym(RTLD_DEFAULT, "mallinfo2"));
   if (query == nullptr) return resident_bytes();
   const MallocInfo info = query();
   return info.uordblks + info.hblkhd;

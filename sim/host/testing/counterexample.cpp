@@ -15,12 +15,12 @@ std::string counterexample_directory(const char* file, std::uint32_t line) {
   return fmt::format("snowflk-failures/{}-{}", std::filesystem::path{file}.stem().string(), line);
 }
 
-std::string report_counterexample(SimResult result, bool targets_built_in_store) {
+std::string report_counterexample(SimResult result, bool of_key_value_store) {
   std::string commands;
   if (!result.page_file.empty()) {
     commands += fmt::format("  xdg-open {}\n", host::shell_quote(result.page_file));
   }
-  if (targets_built_in_store && !result.scenario_file.empty()) {
+  if (of_key_value_store && !result.scenario_file.empty()) {
     commands += "This command prints the run. It does not check your property, so it may pass:\n";
     commands += fmt::format("  snowflk sim run {}\n", host::shell_quote(result.scenario_file));
   }

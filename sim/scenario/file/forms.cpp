@@ -191,15 +191,37 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   return keys;
 }
 
+/// Appends the keys that the searches write, and those that say how a run must end.
+std::vector<Key> with_outcome_keys(std::vector<Key> keys) {
+  static const ValueShape kForkShape = object_shape(fork_schema());
+  const std::vector<Key> outcome_keys{
+      {"crash_point", object_shape(crash_point_schema()),
+       "The point at which a node crashes. Then the script ends, and the cluster must "
+       "converge. Written by sim explore"},
+      {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
+       "The points at which the run gets a new random seed, sorted by event number. Written by "
+       "sim explore"},
+      {"priorities", object_shape(priorities_schema()),
+       "Schedule events by random priority (PCT) instead of by time. Written by sim explore"},
+      {"expect", object_shape(expect_schema()), "Expectations checked at the end of the run"},
+      {"verdict", word_shape(kVerdictWords),
+       "How every run must end; pass by default. Any other verdict makes a negative test: a "
+       "run that ends otherwise fails"},
+      {"property", kTextShape,
+       "The property that every run must violate, if the verdict is not pass"},
+  };
+  keys.insert(keys.end(), outcome_keys.begin(), outcome_keys.end());
+  return keys;
+}
+
 }  // namespace
 
 const ObjectSchema& scenario_schema() {
   static const ValueShape kStartShape = object_shape(start_schema());
   static const ValueShape kStepShape = object_shape(step_schema());
-  static const ValueShape kForkShape = object_shape(fork_schema());
   static const ObjectSchema kSchema{
       .name = "a scenario",
-      .keys = with_scope_keys({
+      .keys = with_scope_keys(with_outcome_keys({
           {"$schema", kTextShape, "The path of docs/scenario.schema.json, for editors"},
           {"form", integer_shape(1, i64{kNewestScenarioFormat}),
            "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
@@ -252,21 +274,7 @@ const ObjectSchema& scenario_schema() {
            "How many releases these nodes are ahead of node.release; negative: behind"},
           {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
            "The steps to execute, in order"},
-          {"crash_point", object_shape(crash_point_schema()),
-           "The point at which a node crashes. Then the script ends, and the cluster must "
-           "converge. Written by sim explore"},
-          {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
-           "The points at which the run gets a new random seed, sorted by event number. Written by "
-           "sim explore"},
-          {"priorities", object_shape(priorities_schema()),
-           "Schedule events by random priority (PCT) instead of by time. Written by sim explore"},
-          {"expect", object_shape(expect_schema()), "Expectations checked at the end of the run"},
-          {"verdict", word_shape(kVerdictWords),
-           "How every run must end; pass by default. Any other verdict makes a negative test: a "
-           "run that ends otherwise fails"},
-          {"property", kTextShape,
-           "The property that every run must violate, if the verdict is not pass"},
-      })};
+      }))};
   return kSchema;
 }
 
