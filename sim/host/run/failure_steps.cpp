@@ -38,9 +38,13 @@ class FinalStepCollector final : public sim::scenario::Watcher {
   }
   [[nodiscard]] bool shows_probes() const override { return true; }
   // A probe continues a copy of the world to check it. A cluster-wide probe is a separate run, so
-  // its steps replace those collected so far. A single-node probe (event 0) is ignored.
+  // its steps replace those collected so far. A single-node probe (event 0) only tells us which
+  // node to follow.
   void probe_event(const sim::World& copy, const sim::StepRecord& record) override {
-    if (record.event.value == 0) return;
+    if (record.event.value == 0) {
+      if (site_.node.nobody()) site_.node = record.node;
+      return;
+    }
     if (!std::exchange(is_in_probe_, true)) steps_.clear();
     record_step(copy, record);
     // A probe is idle most of the time, so heartbeats would crowd out the steps that matter.
@@ -63,10 +67,9 @@ class FinalStepCollector final : public sim::scenario::Watcher {
       return format_steps("the conflicting replies and their causes", counts_by_event);
     }
     if (site_.node.nobody()) return format_steps("the last step and its causes", counts_by_event);
-    return format_steps(
-        fmt::format("the last step of {} before its state was compared, and its causes",
-                    sim::story::n(site_.node)),
-        counts_by_event);
+    return format_steps(fmt::format("the last step of {} before it was checked, and its causes",
+                                    sim::story::n(site_.node)),
+                        counts_by_event);
   }
 
   /// A liveness failure has no single cause, so this shows what the nodes kept doing.
