@@ -10,11 +10,16 @@ set(integration_patterns
   "viewer/page"
   # Users' projects, which are compiled against an installation.
   "examples/(assertions/.*|fetch_content|installed_parts|old_compiler|your_.*)"
-  # Long end-to-end runs of the searches, the examples and the development scripts.
+  # Long end-to-end runs of the searches, the commands, the examples and the development scripts.
   "digests"
-  "examples/(locks|profiles|stock)"
+  "examples/(counter|endless|judged|locks|profiles|stock)"
+  "scenarios/current_release"
   "scripts/.*"
+  "sim/(play/playground|search/exhaustive|search/recorded_worlds|story/order)_test"
+  "swarm/beyond"
+  "tools/(base/interrupt|hunt/hunt|replay/bisect_command|run/own_files)_test"
   "tools/(campaign|explore)/.*"
+  "tools/manual"
   # Tests of the simulator's power to find bugs, most with a bug planted in a copy of the command.
   "examples/tutorial"
   "sim/(check/floors_test|world/plan/fault_rates_test)"
