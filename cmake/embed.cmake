@@ -32,6 +32,23 @@ using namespace std::string_view_literals;
   target_sources(${target} PRIVATE ${source})
 endfunction()
 
+# snowflk_embed_library(TARGET FUNCTION LIBRARY): like snowflk_embed, for the file that the target
+# LIBRARY builds. If there is no such target, the function returns an empty view.
+function(snowflk_embed_library target function library)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/generated/${function}.cxx)
+  set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_bytes.cmake)
+  set(input /dev/null)
+  set(dependency)
+  if(TARGET ${library})
+    set(input $<TARGET_FILE:${library}>)
+    set(dependency ${library})
+  endif()
+  add_custom_command(OUTPUT ${source} DEPENDS ${script} ${dependency} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -D INPUT=${input} -D OUTPUT=${source} -D FUNCTION=${function}
+      -P ${script})
+  target_sources(${target} PRIVATE ${source})
+endfunction()
+
 # Sets RESULT to a C++ literal with the text of FILE.
 function(snowflk_read_literal file result)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})

@@ -42,7 +42,8 @@ enum class CommandMix : u8 {
   get_and_set,  // mostly SET
   set,
   registers,  // as many GETs as SETs; a node may redirect the client
-  registers_with_cas
+  registers_with_cas,
+  integer_registers  // like registers_with_cas, with positive integers as keys and values
 };
 
 /// Features of the commands and the testing API that look inside the nodes.
@@ -104,6 +105,8 @@ class System : public ScriptRules {
   /// Adapts a generated world to this system.
   virtual void adapt_generated_options(WorldOptions& /*options*/,
                                        const AnyProtocol* /*user_code*/) const {}
+  /// Fills in this system's defaults for what the user has not restricted.
+  virtual void complete_scope(Scope& /*scope*/) const {}
   /// Runs a user's nodes to find their time scale. They may crash or hang, so call it in a worker.
   [[nodiscard]] virtual MeasuredTimeScale measure_time_scale(const AnyProtocol* /*user_code*/,
                                                              const Scope& /*scope*/) const {
@@ -128,6 +131,8 @@ class System : public ScriptRules {
   }
   /// REQUIRES: isolation() is `processes`.
   virtual void use_process_per_start(const WorldOptions& /*options*/, bool /*enabled*/) const {}
+  /// Whether all monotonic clocks start at 0, so that nodes can derive a wall clock from theirs.
+  [[nodiscard]] virtual bool starts_clocks_at_zero() const { return false; }
   /// Whether nodes have connections to each other, besides datagrams.
   [[nodiscard]] virtual bool uses_peer_connections() const { return false; }
   [[nodiscard]] virtual CommandMix commands(const WorldOptions& options) const = 0;
@@ -141,6 +146,8 @@ class System : public ScriptRules {
   [[nodiscard]] bool supports(FaultClass kind) const { return fault_effect(kind) != nullptr; }
   /// Removes from a generated world the faults that the system need not survive.
   virtual void limit_to_fault_model(WorldOptions& /*options*/) const {}
+  /// False if it is normal to test this system without crashes, so that no warning is due.
+  [[nodiscard]] virtual bool expects_crashes(const WorldOptions& /*options*/) const { return true; }
   /// Adjusts a random fault to the fault model. Returns false to suppress the fault.
   virtual bool admit_fault(const World& /*world*/, Fault& /*fault*/) const { return true; }
   [[nodiscard]] virtual bool may_crash(const World& /*world*/, NodeId /*node*/) const {

@@ -88,6 +88,9 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandM
       counter_keys_(options.keys / 4) {
   for (std::size_t i = 0; i < string_keys_; ++i) keys_.push_back("k" + std::to_string(i));
   for (std::size_t i = 0; i < counter_keys_; ++i) keys_.push_back("n" + std::to_string(i));
+  if (commands == CommandMix::integer_registers) {
+    for (std::size_t i = 0; i < keys_.size(); ++i) keys_[i] = std::to_string(i + 1);
+  }
   // The collisions are specific to our hash, so a user's system keeps printable keys.
   const u32 colliding_key_count =
       commands == CommandMix::all ? std::min(options.colliding_keys, options.keys) : 0;
@@ -103,6 +106,9 @@ std::size_t Workload::counter_key(Prng& prng) const {
 
 std::string Workload::unique_value(u32 client, std::size_t key, Prng& values) {
   values_generated_ += 1;
+  if (commands_ == CommandMix::integer_registers) {
+    return last_values_[key] = std::to_string(values_generated_);
+  }
   std::string value = "c" + std::to_string(client) + "." + std::to_string(values_generated_);
   u64 bytes = options_.value_bytes;
   if (chance_ppm(values, options_.edge_ppm)) {
@@ -197,7 +203,7 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
     const std::size_t key = random_key(prng);
     const std::string last = last_values_[key];
     words = {"SET", keys_[key], unique_value(client, key, values)};
-    if (commands_ != CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
+    if (commands_ < CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
     words.insert(words.end(), {"IFEQ", last});
     if (prng.chance({1, 2})) last_values_[key] = last;  // Lets two CAS operations race.
     return;

@@ -7,6 +7,7 @@ add_compile_options(${SNOWFLK_COLD_OPTIONS})
 # snowflk_host_run has the folders that `sim run` and `sim swarm` need.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 snowflk_take(worker_sources sources os workers)  # They are part of snowflk_sim_run.
+snowflk_take(preload_sources sources maelstrom/preload)
 snowflk_take(run_sources sources base run search)
 add_library(snowflk_host_run OBJECT ${run_sources})
 add_library(snowflk_host OBJECT ${sources})
@@ -16,6 +17,23 @@ foreach(target snowflk_host_run snowflk_host)
   snowflk_distrust_string_warnings(${target})
   snowflk_join(${target} ${target} EXCEPT base/build_id.cpp)
 endforeach()
+
+# The library that --maelstrom preloads into a user's program. It is embedded in the command, so
+# that the command stays one file. It needs only the C library, and is never built with a sanitizer.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_library(snowflk_preload MODULE ${preload_sources})
+  set_target_properties(snowflk_preload PROPERTIES
+    CXX_VISIBILITY_PRESET hidden INTERPROCEDURAL_OPTIMIZATION OFF SKIP_BUILD_RPATH ON)
+  target_include_directories(snowflk_preload PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_options(snowflk_preload PRIVATE
+    -O2 -fno-exceptions -fno-rtti -fno-sanitize=all -U_GLIBCXX_ASSERTIONS)
+  target_link_options(snowflk_preload PRIVATE
+    -fno-sanitize=all -s LINKER:--as-needed,-z,initfirst,-z,now,-z,defs)
+  target_link_libraries(snowflk_preload PRIVATE snowflk_warnings ${CMAKE_DL_LIBS})
+  snowflk_join(snowflk_preload preload)
+endif()
+snowflk_embed_library(snowflk_host preload_library snowflk_preload)
+snowflk_embed(snowflk_host wasi_host_script maelstrom/wasi_host.cjs)
 
 # The name of this build. Each build asks git again, because the commit may have changed since the
 # configuration.

@@ -29,7 +29,7 @@ u32 microseconds_between(VirtualTime from, VirtualTime to) {
 
 MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame, PageData& data) {
   Event parsed_event;
-  read_message(frame, parsed_event);
+  read_message(world, frame, data, parsed_event);
   // Use the first host: in a journal replay, the sender may not be simulated.
   const auto custom_text = world.supervisor().hosts().front().node->describe_message(frame);
   return {.event = data.events(),
@@ -60,6 +60,15 @@ void read_message(Bytes bytes, Event& event) {
       }
     }
   });
+}
+
+void read_message(const World& world, Bytes bytes, PageData& data, Event& event) {
+  read_message(bytes, event);
+  const auto message = parse_user_message(bytes);
+  if (message &&
+      allows_any_message(world.system().custom_message_names(world.options().user_code))) {
+    event.message = static_cast<u8>(event.message + data.intern_message_name(message->name));
+  }
 }
 
 bool is_background_message(Bytes frame) {
@@ -148,9 +157,11 @@ void MessageTracker::end(const World& world, PageData& data) {
        {&world.links().network().messages(), &world.links().streams().messages()}) {
     for (const u64 slot : slots->slots_in_use()) {
       const Message& message = (*slots)[slot];
+      Event parsed_event;
+      read_message(world, message.bytes, data, parsed_event);
       const MessageRow row{.event = number(message.cause.value),
                            .to = data.lane(message.to),
-                           .message = message_type_index(message.bytes)};
+                           .message = parsed_event.message};
       const auto sent_message = find(row, message.damaged ? 0 : frame_hash(message.bytes));
       if (sent_message != undelivered_.end() && !message.lost) sent_message->remains = 1;
     }

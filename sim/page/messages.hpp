@@ -11,9 +11,11 @@
 
 namespace snowflk::sim::page {
 
-// The live view of a real cluster also uses the next three functions.
+// The live view of a real cluster also uses the functions without a World.
 /// Parses a frame and fills in the message type, reply result and entry count of `event`.
 void read_message(Bytes bytes, Event& event);
+/// Like the above for a simulated frame, whose type may be one that the system has not declared.
+void read_message(const World& world, Bytes bytes, PageData& data, Event& event);
 bool is_background_message(Bytes frame);
 /// The names of all message types, for PageNames::messages.
 std::vector<std::string_view> message_names();

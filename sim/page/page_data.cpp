@@ -120,6 +120,16 @@ u32 PageData::intern_text(const std::string& text) {
   return found->second;
 }
 
+u8 PageData::intern_message_name(std::string_view name) {
+  constexpr std::size_t kNamesMax = 200;  // so that an index fits in a byte with the built-in types
+  const auto found = std::ranges::find(message_names_, name);
+  if (found != message_names_.end()) return static_cast<u8>(found - message_names_.begin());
+  if (message_names_.size() < kNamesMax) {
+    message_names_.emplace_back(message_names_.size() + 1 < kNamesMax ? name : "other");
+  }
+  return static_cast<u8>(message_names_.size() - 1);
+}
+
 u32 PageData::add(const Event& event) {
   events_.push_back({number(event.microseconds - now_), event.before, intern_text(event.text),
                      event.node, event.kind, event.peer, event.message, event.answer, event.entries,

@@ -268,6 +268,9 @@ class PageData {
   [[nodiscard]] u32 notes() const { return caption_count_; }
   /// Interns `text` and returns its string table id. The empty string has id 0.
   u32 intern_text(const std::string& text);
+  /// Returns the index of `name` among the message types of a system that declares none.
+  u8 intern_message_name(std::string_view name);
+  [[nodiscard]] std::span<const std::string> message_names() const { return message_names_; }
 
   /// Serializes everything: a u32 length, a JSON header of that length, then each column's data,
   /// aligned to 8 bytes. The header has the members of `header_fields` (a JSON object without its
@@ -299,6 +302,7 @@ class PageData {
   u32 caption_count_ = 0;
   u32 current_caption_index_ = 0;  // see note()
 
+  std::vector<std::string> message_names_;
   std::string string_table_;
   std::vector<u32> text_ends_{0};
   std::map<std::string, u32, std::less<>> text_ids_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/step_view.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
@@ -73,7 +74,7 @@ void ReportCollector::event(const World& world, const StepRecord& record) {
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     event.peer = data_.lane(frame->from);
-    read_message(record.bytes, event);
+    read_message(world, record.bytes, data_, event);
   }
   event.weight = importance_of(record, event);
   if (record.stepped && !event.text.contains("prints: ")) {
@@ -262,7 +263,8 @@ std::string ReportCollector::finish(std::string_view header_fields) {
   messages_.finish(data_);
   data_.set_client_operations(std::move(client_operations_));
   std::vector<std::string_view> messages = message_names();
-  const auto custom_names = scenario_.system().custom_message_names(scenario_.user_code);
+  auto custom_names = scenario_.system().custom_message_names(scenario_.user_code);
+  if (allows_any_message(custom_names)) custom_names = data_.message_names();
   messages.insert(messages.end(), custom_names.begin(), custom_names.end());
   std::vector<std::string_view> kinds = names_of(std::type_identity<EventPayload>{});
   kinds.emplace_back("probe");

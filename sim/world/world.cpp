@@ -19,7 +19,8 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
     const i64 drift_max = may_be_inaccurate ? options.clock.drift_ppm_max : 0;
     const Duration offset_max = may_be_inaccurate ? options.clock.wall_offset_max : Duration{0};
     const i64 drift = random.between(Duration{-drift_max}, Duration{drift_max}).value;
-    const Instant origin{static_cast<i64>(random.below(1'000'000'000'000))};
+    const u64 origin_max = options.system->starts_clocks_at_zero() ? 1 : 1'000'000'000'000;
+    const Instant origin{static_cast<i64>(random.below(origin_max))};
     const Duration wall = random.between(Duration{-offset_max.value}, offset_max);
     hosts.push_back(Host{.id = NodeId{id},
                          .node = Cloned{options.system->make_node(options, NodeId{id})},

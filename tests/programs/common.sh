@@ -53,6 +53,17 @@ starts_store() (  # starts_store LANGUAGE: the commands of its README find a wro
   exits 5 eval "$(sed -n 's/^    //p' README.md)"
 )
 
+use_debian_crates() {
+  mkdir .cargo
+  printf '%s\n' 'source.crates-io.replace-with = "debian"' \
+    'source.debian.directory = "/usr/share/cargo/registry"' >.cargo/config.toml
+}
+
+use_go_for_wasi() {  # Skips the test if tools/setup could not install a new Go.
+  [ -x "$top/build/go/bin/go" ] || exit 77
+  export PATH=$top/build/go/bin:$PATH GOOS=wasip1 GOARCH=wasm
+}
+
 # run_table FILTER: evaluates each row of descriptor 3 that contains FILTER, in a new directory with
 # a copy of the files that exist by now.
 run_table() {

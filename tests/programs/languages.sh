@@ -3,9 +3,7 @@
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
-mkdir .cargo
-printf '%s\n' 'source.crates-io.replace-with = "debian"' \
-  'source.debian.directory = "/usr/share/cargo/registry"' >.cargo/config.toml
+use_debian_crates
 starts_store rust
 green rustfmt --check rust_store/src/main.rs
 starts_project rust

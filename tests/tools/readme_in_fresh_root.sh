@@ -25,5 +25,5 @@ for command in "${commands[@]}" 'tools/test --integration'; do
   time show "cd snowflk; $command" | tee -a "$work/printed"
 done
 diff <(grep -oP '\S+(?= \(Skipped\))' "$work/printed" | sort) \
-  <(printf '%s\n' examples/assertions/catch2_3 tools/tlc)
+  <(printf '%s\n' examples/assertions/catch2_3 programs/maelstrom_go tools/tlc)
 tail -n 1 "$work/printed"

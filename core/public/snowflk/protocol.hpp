@@ -204,6 +204,7 @@ struct AnyProtocol {
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
   const stores::Survives* survives = nullptr;  // a Raft's fault model, or null
   void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
+  const char* maelstrom_faults = nullptr;  // the value of --faults; null without --maelstrom
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

@@ -127,6 +127,8 @@ class AnyStoreNode {
   /// See AnyServer::printed() and AnyServer::is_lost().
   [[nodiscard]] virtual std::string_view printed() const { return {}; }
   [[nodiscard]] virtual bool is_lost() const { return false; }
+  /// If the node has threads, one line for each that says what it waits for.
+  virtual std::string describe_threads() { return {}; }
 };
 
 struct AnyStore {

@@ -13,6 +13,18 @@ static_assert(std::ranges::max(wire::kFrameKinds) < wire::FrameKind{kFirstUserKi
 
 }  // namespace
 
+bool is_valid_message_name(std::string_view name) {
+  const auto is_name_char = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
+  };
+  return !name.empty() && name.size() <= kUserNameBytesMax &&
+         std::ranges::all_of(name, is_name_char);
+}
+
+bool is_reserved_message_name(std::string_view name) {
+  return name == "any" || name == "sync" || name == "reply" || name == kUnknownMessageType;
+}
+
 void append_user_frame(wire::Sender sender, const UserMessage& message,
                        std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(message.place < kUserMessagesMax);

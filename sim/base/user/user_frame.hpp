@@ -5,6 +5,8 @@
 #pragma once
 
 #include <optional>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -15,9 +17,19 @@ namespace snowflk::sim {
 inline constexpr std::size_t kUserMessagesMax = 32;
 inline constexpr std::size_t kUserNameBytesMax = 40;
 
+/// As the only name in AnyProtocol::messages, this allows messages of any valid name.
+inline constexpr std::string_view kAnyMessageName = "*";
+inline bool allows_any_message(std::span<const std::string> declared_names) {
+  return declared_names.size() == 1 && declared_names[0] == kAnyMessageName;
+}
+/// Whether `name` has only letters, digits and underscores, and is neither empty nor too long.
+bool is_valid_message_name(std::string_view name);
+/// Whether scenarios give `name` another meaning.
+bool is_reserved_message_name(std::string_view name);
+
 /// A decoded user message. The strings are views into a buffer that the caller owns.
 struct UserMessage {
-  u32 place = 0;  // index into AnyProtocol::messages
+  u32 place = 0;  // index into AnyProtocol::messages; 0 if it allows any message
   std::string_view name;
   std::string_view bytes;
 };

@@ -36,6 +36,9 @@ std::string command_suffix(const Target& target) {
   std::string& suffix = suffixes[command];
   if (!suffix.empty()) return suffix;
   u64 hash = hash64(as_bytes(command), 0);
+  if (const char* faults = target.user_code->maelstrom_faults) {
+    hash = hash64(as_bytes(std::string_view{faults}), hash);
+  }
   for (const std::filesystem::path& path : files_of_command(command)) {
     hash += hash64(as_bytes(path.filename().string()), hash_of_file(path));
   }

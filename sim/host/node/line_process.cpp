@@ -26,27 +26,23 @@ namespace {
 constexpr int kSignalExitBase = 128;
 constexpr int kNotExecutable = 126;
 constexpr int kNotFound = 127;
-/// One poll uses up at most this much of the timeout, so that suspending this process does not make
-/// the child look hung.
-constexpr int kPollSliceMs = 100;
 
-int exit_code_of_status(int status) {
-  return WIFSIGNALED(status) ? kSignalExitBase + WTERMSIG(status) : WEXITSTATUS(status);
-}
-
-[[noreturn]] void exec_shell(const char* command, pid_t supervisor) {
+[[noreturn]] void exec_shell(const char* command, pid_t supervisor,
+                             const std::function<void()>& prepare) {
   ::setpgid(0, 0);
   os::exit_with_parent(supervisor);
   std::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+  if (prepare) prepare();
   ::execl("/bin/sh", "sh", "-c", command, nullptr);
   ::_exit(kNotFound);
 }
 
 /// REQUIRES: all signals are blocked.
-[[noreturn]] void run_supervisor(const char* command, pid_t parent, std::array<int, 3> files) {
+[[noreturn]] void run_supervisor(const char* command, pid_t parent, std::array<int, 3> files,
+                                 const std::function<void()>& prepare) {
   ::setsid();  // A signal for the parent's group must not hit the supervisor.
   os::become_supervisor("node-keeper");
   for (int& file : files) file = ::fcntl(file, F_DUPFD, 3);
@@ -55,7 +51,7 @@ int exit_code_of_status(int status) {
   const pid_t supervisor = ::getpid();
   const pid_t shell = ::fork();
   if (shell < 0) ::_exit(kNotExecutable);
-  if (shell == 0) exec_shell(command, supervisor);
+  if (shell == 0) exec_shell(command, supervisor, prepare);
   ::setpgid(shell, shell);
   os::close_files_from(0);
   sigset_t all;
@@ -70,7 +66,27 @@ int exit_code_of_status(int status) {
   ::_exit(exit_code_of_status(status));
 }
 
-/// Appends to `text`, and returns the result of read(2).
+}  // namespace
+
+int exit_code_of_status(int status) {
+  return WIFSIGNALED(status) ? kSignalExitBase + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+std::string describe_exit_code(int code) {
+  if (code == kNotFound) return "was not found (exit code 127)";
+  if (code == kNotExecutable) return "cannot be executed (exit code 126)";
+  const std::string signal = os::signal_name(code - kSignalExitBase);
+  if (!signal.empty()) return fmt::format("was killed by {}", signal);
+  return fmt::format("exited with code {}", code);
+}
+
+bool PollTimeout::has_expired() {
+  const auto before = std::exchange(last_poll_, std::chrono::steady_clock::now());
+  time_left_ = time_left_ - std::min(Duration{(last_poll_ - before) / std::chrono::nanoseconds{1}},
+                                     milliseconds(kSliceMs));
+  return time_left_ <= Duration{0};
+}
+
 ssize_t read_into(int file, std::string& text) {
   std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
   const ssize_t bytes_read = ::read(file, buffer.data(), buffer.size());
@@ -82,9 +98,9 @@ void close_if_open(int& file) {
   if (file >= 0) ::close(std::exchange(file, -1));
 }
 
-}  // namespace
-
-LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
+LineProcess::LineProcess(const std::string& command, const std::function<void()>& prepare)
+    : parent_(::getpid()) {
+  os::claim_core();
   int in[2]{-1, -1};
   int out[2]{-1, -1};
   int stderr_pipe[2]{-1, -1};
@@ -95,7 +111,9 @@ LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   if (os::open_pipe(in) && os::open_pipe(out) && os::open_pipe(stderr_pipe)) {
     supervisor_ = ::fork();
   }
-  if (supervisor_ == 0) run_supervisor(command.c_str(), parent_, {in[0], out[1], stderr_pipe[1]});
+  if (supervisor_ == 0) {
+    run_supervisor(command.c_str(), parent_, {in[0], out[1], stderr_pipe[1]}, prepare);
+  }
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   for (int file : {in[0], out[1], stderr_pipe[1]}) close_if_open(file);
@@ -162,25 +180,19 @@ std::string LineProcess::describe_exit() {
     drain_stderr();
   }
   if (exit_info.si_pid == 0) return "has closed its standard output";
-  const int code = end();
-  if (code == kNotFound) return "was not found (exit code 127)";
-  if (code == kNotExecutable) return "cannot be executed (exit code 126)";
-  const std::string signal = os::signal_name(code - kSignalExitBase);
-  if (!signal.empty()) return fmt::format("was killed by {}", signal);
-  return fmt::format("exited with code {}", code);
+  return describe_exit_code(end());
 }
 
 std::string_view LineProcess::exchange(Duration timeout) {
-  using Clock = std::chrono::steady_clock;
+  os::claim_core();
   output_.clear();
   stderr_tail_.clear();
   stderr_bytes_ = 0;
-  Clock::time_point last_poll = Clock::now();
-  for (Duration time_left = timeout; time_left > Duration{0};) {
+  for (PollTimeout time_limit{timeout}; !time_limit.has_expired();) {
     send_input();
     // poll(2) checks in array order, so it sees all stderr output that preceded the reply.
     pollfd files[]{{stdout_fd_, POLLIN, 0}, {stderr_fd_, POLLIN, 0}, {stdin_fd_, POLLOUT, 0}};
-    ::poll(files, input_.empty() ? 2 : 3, kPollSliceMs);
+    ::poll(files, input_.empty() ? 2 : 3, PollTimeout::kSliceMs);
     if (files[1].revents != 0) drain_stderr();
     const std::size_t previous_size = output_.size();
     if (files[0].revents != 0 && read_into(stdout_fd_, output_) == 0) {
@@ -195,9 +207,6 @@ std::string_view LineProcess::exchange(Duration timeout) {
       if (output_.ends_with('\n')) output_.pop_back();
       return output_;
     }
-    const Clock::time_point before = std::exchange(last_poll, Clock::now());
-    time_left = time_left - std::min(Duration{(last_poll - before) / std::chrono::nanoseconds{1}},
-                                     milliseconds(kPollSliceMs));
   }
   sim::Violation hang =
       sim::fatal(fmt::format("writes no complete line for {} (it hangs, or does not flush its "

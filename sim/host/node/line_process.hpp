@@ -3,7 +3,8 @@
 
 #include <sys/types.h>
 
-#include <expected>
+#include <chrono>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -16,10 +17,36 @@ inline constexpr std::size_t kLineBytesMax = 16 << 20;
 /// How much of the tail of the child's standard error is kept per exchange.
 inline constexpr std::size_t kStderrBytesMax = 8 << 10;
 
+/// Describes how a process ended, as in "exited with code 1". `code` is as for LineProcess::end().
+std::string describe_exit_code(int code);
+/// Converts a status of wait(2) to such a code.
+int exit_code_of_status(int status);
+
+/// Measures a timeout in real time, around calls to poll(2).
+class PollTimeout {
+ public:
+  /// One poll uses up at most this much of the timeout, so that suspending this process does not
+  /// make a child look hung.
+  static constexpr int kSliceMs = 100;
+
+  explicit PollTimeout(Duration timeout) : time_left_(timeout) {}
+  /// Call after each poll.
+  bool has_expired();
+
+ private:
+  Duration time_left_;
+  std::chrono::steady_clock::time_point last_poll_ = std::chrono::steady_clock::now();
+};
+
+/// Appends to `text`, and returns the result of read(2).
+ssize_t read_into(int file, std::string& text);
+void close_if_open(int& file);
+
 class LineProcess {
  public:
-  /// Runs `command` in a shell. Throws std::system_error if no process can be made.
-  explicit LineProcess(const std::string& command);
+  /// Runs `command` in a shell. If given, `prepare` runs in the new process just before that.
+  /// Throws std::system_error if no process can be made.
+  explicit LineProcess(const std::string& command, const std::function<void()>& prepare = {});
   ~LineProcess() { end(); }
   LineProcess(const LineProcess&) = delete;
   LineProcess& operator=(const LineProcess&) = delete;

@@ -18,21 +18,6 @@ namespace snowflk::host {
 namespace program {
 namespace {
 
-/// Formats a message body for display. Scalars come first, because long text is truncated.
-std::string describe_message_body(std::string_view /*name*/, std::string_view bytes) {
-  const Json body = sim::parse_exact_json(bytes).value_or(Json{});
-  if (!body.is_object()) return std::string{bytes};
-  std::string text;
-  for (const bool selects_nested_values : {false, true}) {
-    for (auto field = body.begin(); field != body.end(); ++field) {
-      if (field->is_structured() != selects_nested_values) continue;
-      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(),
-                          sim::dump_exact_json(*field));
-    }
-  }
-  return text;
-}
-
 void discard_shared_process() { node_program_instance()->renew(); }
 
 /// Gives only the first few node starts their own process. That is enough to expose global state,
@@ -67,27 +52,50 @@ OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
 }  // namespace
 }  // namespace program
 
-Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action) {
-  // Depends on the kind of node: --node would silently replace the user's compiled-in code.
-  if (!target.provides(RequiredTarget::store)) {
-    return fail_with(
-        fmt::format("--node: this executable was built to test only {}; use snowflk itself (the "
-                    "standard binary) for this flag",
-                    target.name()));
-  }
-  std::vector<std::string> words{"--node", arguments.command};
-  if (arguments.process_per_start) words.emplace_back("--process-per-start");
-  if (!arguments.timeout_text.empty()) {
-    arguments.timeout = sim::scenario::parse_duration(arguments.timeout_text).value_or(Duration{0});
-    if (arguments.timeout <= Duration{0}) {
-      return fail_with("--node-timeout: expected a duration above 0, such as 30s");
+// Scalars come first, because long text is truncated.
+std::string describe_message_body(std::string_view /*name*/, std::string_view bytes) {
+  const program::Json body = sim::parse_exact_json(bytes).value_or(program::Json{});
+  if (!body.is_object()) return std::string{bytes};
+  std::string text;
+  for (const bool selects_nested_values : {false, true}) {
+    for (auto field = body.begin(); field != body.end(); ++field) {
+      if (field->is_structured() != selects_nested_values) continue;
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(),
+                          sim::dump_exact_json(*field));
     }
-    words.insert(words.end(), {"--node-timeout", arguments.timeout_text});
   }
+  return text;
+}
+
+OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
+                                                         ProgramOptions& options) {
+  const char* const flag = options.is_maelstrom ? "--maelstrom" : "--node";
+  // Depends on the kind of node: the flag would silently replace the user's compiled-in code.
+  if (!target.provides(RequiredTarget::store)) {
+    return usage_error(
+        "{}: this executable was built to test only {}; use snowflk itself (the standard binary) "
+        "for this flag",
+        flag, target.name());
+  }
+  std::vector<std::string> words{flag, options.command};
+  if (options.process_per_start) words.emplace_back("--process-per-start");
+  if (!options.timeout_text.empty()) {
+    options.timeout = sim::scenario::parse_duration(options.timeout_text).value_or(Duration{0});
+    if (options.timeout <= Duration{0}) {
+      return usage_error("--node-timeout: expected a duration above 0, such as 30s");
+    }
+    words.insert(words.end(), {"--node-timeout", options.timeout_text});
+  }
+  return words;
+}
+
+Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action) {
+  auto words = prepare_program_options(target, arguments);
+  if (!words) return words.error();
   const auto raft = program::open_program(arguments);
   if (!raft) return raft.error();
   if (const auto problem = sim::invalid(*raft)) return fail_with("--node: " + *problem);
-  const UserCodeGuard code{*raft, std::move(words)};
+  const UserCodeGuard code{*raft, *std::move(words)};
   return action(code.target());
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "core/base/types.hpp"
 #include "sim/host/base/target.hpp"
@@ -14,7 +15,17 @@ struct ProgramOptions {
   std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
+  bool is_maelstrom = false;                  // The command was given with --maelstrom.
+  std::vector<std::string> maelstrom_faults;  // --faults
 };
+
+/// Checks the options that --node and --maelstrom share, and sets `options.timeout`. Returns the
+/// arguments that repeat them.
+OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
+                                                         ProgramOptions& options);
+
+/// Formats a JSON message body for display.
+std::string describe_message_body(std::string_view name, std::string_view bytes);
 
 /// Starts the --node program and runs `action` against it. The minimal snowflk_runner executable
 /// links a stub instead, which rejects --node.

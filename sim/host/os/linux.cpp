@@ -4,7 +4,10 @@
 #include <malloc.h>
 #include <sched.h>
 #include <sys/mman.h>
+#include <sys/personality.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +16,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace snowflk::os {
@@ -25,6 +29,29 @@ u32 cores_of_cgroup() {
   u64 period = 0;
   if (!(file >> quota >> period) || period == 0) return 0;  // "max 100000": no limit
   return static_cast<u32>(std::min<u64>((quota + period - 1) / period, 1024));
+}
+
+struct CoreClaim {
+  bool was_tried = false;
+  int lock = -1;       // -1 if no core is claimed
+  int core = -1;       // the last core that was claimed
+  cpu_set_t usable{};  // the affinity from before the claim
+};
+
+CoreClaim& core_claim() {
+  static CoreClaim claim;
+  return claim;
+}
+
+/// The lock is an abstract socket name, which needs no file and disappears with its process.
+/// Nothing can connect to it. Returns -1 if another process holds it.
+int lock_core(int core) {
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  ("snowflk-core-" + std::to_string(core)).copy(&address.sun_path[1], sizeof address.sun_path - 1);
+  const int lock = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (::bind(lock, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return lock;
+  ::close(lock);
+  return -1;
 }
 
 }  // namespace
@@ -42,6 +69,12 @@ void become_supervisor(const char* name) {
 
 void skip_exit_handlers() {
   ::on_exit([](int status, void*) { ::_exit(status); }, nullptr);
+}
+
+void disable_address_randomization() { ::personality(ADDR_NO_RANDOMIZE); }
+
+std::string path_of_own_file(int file) {
+  return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file);
 }
 
 void close_files_from(int first) {
@@ -82,9 +115,35 @@ u32 usable_cores() {
   cpu_set_t set;
   CPU_ZERO(&set);
   const bool has_affinity = ::sched_getaffinity(0, sizeof set, &set) == 0;
+  if (core_claim().lock >= 0) set = core_claim().usable;
   const u32 affinity_cores = has_affinity ? static_cast<u32>(CPU_COUNT(&set)) : 1;
   const u32 cgroup_limit = cores_of_cgroup();
   return std::max(1U, cgroup_limit == 0 ? affinity_cores : std::min(affinity_cores, cgroup_limit));
+}
+
+void claim_core() {
+  CoreClaim& claim = core_claim();
+  if (std::exchange(claim.was_tried, true)) return;
+  if (::sched_getaffinity(0, sizeof claim.usable, &claim.usable) != 0) return;
+  // Earlier children still run on the earlier core.
+  const int preferred = claim.core >= 0 ? claim.core : std::max(0, ::sched_getcpu());
+  for (int offset = 0; offset < CPU_SETSIZE && claim.lock < 0; ++offset) {
+    claim.core = (preferred + offset) % CPU_SETSIZE;
+    if (CPU_ISSET(static_cast<std::size_t>(claim.core), &claim.usable))
+      claim.lock = lock_core(claim.core);
+  }
+  if (claim.lock < 0) return;
+  cpu_set_t one_core{};
+  CPU_SET(static_cast<std::size_t>(claim.core), &one_core);
+  ::sched_setaffinity(0, sizeof one_core, &one_core);
+}
+
+void release_core() {
+  CoreClaim& claim = core_claim();
+  claim.was_tried = false;
+  if (claim.lock < 0) return;
+  ::close(std::exchange(claim.lock, -1));
+  ::sched_setaffinity(0, sizeof claim.usable, &claim.usable);
 }
 
 void keep_freed_memory() {

@@ -26,6 +26,12 @@ void become_supervisor(const char* name);
 /// Makes exit() skip the handlers and destructors that are registered so far.
 void skip_exit_handlers();
 
+/// Makes the programs that this process executes use the same addresses each time. Does nothing
+/// where that is forbidden, as in Docker's default configuration.
+void disable_address_randomization();
+/// A path by which another process of the same user can open this process's descriptor.
+std::string path_of_own_file(int file);
+
 /// Closes every file descriptor from `first` up.
 void close_files_from(int first);
 /// Like pipe(), but exec closes both ends. Returns false and sets errno on failure.
@@ -42,6 +48,12 @@ std::string signal_name(int signal);
 
 /// The number of cores that the CPU affinity and the cgroup let this process use; at least 1.
 u32 usable_cores();
+/// Confines this process, and the children that it starts from now on, to a core that no other
+/// snowflk process has claimed. Processes that take turns run up to three times as fast on one
+/// core, because none has to wake another core. Does nothing if all cores are claimed.
+void claim_core();
+/// Undoes claim_core(). Call it before starting processes that should run in parallel.
+void release_core();
 /// Keeps freed memory in the allocator, to spare the next run the page faults. REQUIRES: the
 /// process has one thread.
 void keep_freed_memory();

@@ -10,6 +10,7 @@ namespace snowflk::host {
 
 sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget) {
   const sim::System& system = target.system();
+  system.complete_scope(scope);
   if (scope.time_scale != Duration{0} || !system.program(target.user_code)) return scope;
   const auto measure = [&] {
     sim::discard_stderr();

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "snowflk/protocol.hpp"
+
 namespace snowflk::host {
 
 InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 max_jobs,
@@ -12,6 +14,8 @@ InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 max
   // Depends on the kind of node: an external program cannot crash this process, and a user's nodes
   // may print in each of thousands of runs.
   uses_external_program = target.kind == &kUserProgramTarget;
+  // Each batch of attempts gets new workers, and each worker would have to load the program again.
+  if (uses_external_program && target.user_code->maelstrom_faults != nullptr) jobs = 1;
   is_quiet = !target.provides(RequiredTarget::built_in_raft);
   pass = "the original run";
   should_continue = [this, budget](const SearchContext&) {

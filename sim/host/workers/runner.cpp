@@ -193,6 +193,7 @@ class WorkerProcessPool {
     // A socket rather than a pipe, because MSG_NOSIGNAL avoids SIGPIPE if the worker has died.
     if (::socketpair(AF_UNIX, SOCK_STREAM, 0, seed_socket) != 0) return false;
     if (::pipe(result_pipe) != 0) return false;
+    os::release_core();
     const pid_t parent = ::getpid();
     const pid_t process = ::fork();
     if (process < 0) return false;

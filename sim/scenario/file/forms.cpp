@@ -165,7 +165,10 @@ const ObjectSchema& priorities_schema() {
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{
       {"program", kTextShape,
-       "The command line of the node program under test. It is run only if passed with --node"},
+       "The command line of the node program under test. It is run only if passed with --node or "
+       "--maelstrom"},
+      {"maelstrom_faults", kTextShape,
+       "Marks the program as a Maelstrom node, and has the value of --faults that it needs"},
       {"nodes_min", integer_shape(1, 9),
        "The smallest cluster that a swarm or shrinking may produce in protocol mode"},
       {"nodes_max", integer_shape(1, 9),

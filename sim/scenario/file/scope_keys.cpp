@@ -12,17 +12,43 @@
 
 namespace snowflk::sim::scenario {
 
-std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario) {
-  if (file.find("program") != nullptr && !scenario.system().program(scenario.user_code)) {
-    constexpr std::size_t kShownBytes = 300;
-    const std::string program = printable(text_member(file, "program"), kShownBytes);
-    const bool is_example = program == "my_raft" || program.ends_with(" my_raft");
+namespace {
+
+const char* maelstrom_faults_of(const AnyProtocol* user_code) {
+  return user_code == nullptr ? nullptr : user_code->maelstrom_faults;
+}
+
+/// A file never starts a program, so the command line must name one that fits.
+std::optional<ParseError> check_program_keys(const Value& file, const Scenario& scenario) {
+  constexpr std::size_t kShownBytes = 300;
+  const std::string program = printable(text_member(file, "program"), kShownBytes);
+  const char* const given_faults = maelstrom_faults_of(scenario.user_code);
+  if (const Value* faults = file.find("maelstrom_faults");
+      faults != nullptr && (given_faults == nullptr || faults->text != given_faults)) {
     return error_at_key(
-        file, "program",
-        fmt::format("this scenario tests the program `{}`, but cannot start it: "
-                    "give the command with --node{}",
-                    program, is_example ? ", or set MISTAKE and use --example-raft" : ""));
+        file, "maelstrom_faults",
+        fmt::format("this scenario tests the Maelstrom program `{}`: give the command with "
+                    "--maelstrom, {}",
+                    program,
+                    faults->text.empty()
+                        ? "and no --faults"
+                        : "and add --faults " + printable(faults->text, kShownBytes)));
   }
+  if (file.find("program") == nullptr || scenario.system().program(scenario.user_code)) {
+    return std::nullopt;
+  }
+  const bool is_example = program == "my_raft" || program.ends_with(" my_raft");
+  return error_at_key(
+      file, "program",
+      fmt::format("this scenario tests the program `{}`, but cannot start it: "
+                  "give the command with --node{}",
+                  program, is_example ? ", or set MISTAKE and use --example-raft" : ""));
+}
+
+}  // namespace
+
+std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario) {
+  if (auto error = check_program_keys(file, scenario)) return error;
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
     const std::string reason = scenario.system().unsupported_key(key);
     if (file.find(key) != nullptr && !reason.empty()) return error_at_key(file, key, reason);
@@ -61,8 +87,10 @@ std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope&
   const Scope defaults;
   const std::string_view stage = kStageNames[static_cast<std::size_t>(scope.stage)];
   const std::string program = system_of(user_code).program(user_code).value_or("");
+  const char* const maelstrom_faults = maelstrom_faults_of(user_code);
   return {
       {"program", program.empty() ? "" : json_text(program)},
+      {"maelstrom_faults", maelstrom_faults == nullptr ? "" : json_text(maelstrom_faults)},
       {"nodes_min", scope.nodes_min == defaults.nodes_min ? "" : std::to_string(scope.nodes_min)},
       {"nodes_max", scope.nodes_max == defaults.nodes_max ? "" : std::to_string(scope.nodes_max)},
       {"stage", scope.stage == defaults.stage ? "" : json_text(stage)},

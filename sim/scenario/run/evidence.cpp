@@ -121,7 +121,8 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   const bool is_random = scenario.swarm && scenario.script.empty();
   Evidence evidence{.runs = 1,
                     .random_runs = count(is_random),
-                    .all_fault_runs = count(is_random && options.scope.stage == Stage::everything),
+                    .all_fault_runs = count(is_random && options.scope.stage == Stage::everything &&
+                                            options.system->expects_crashes(options)),
                     .client_runs = count(has_clients && !scenario.verdict &&
                                          !bool_member(scenario.file, "few_answers", false)),
                     .crash_planned_runs = count(plans_crashes),

@@ -10,6 +10,7 @@
 #include "core/base/nearest.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "sim/base/text/json_bytes.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/syntax/synonyms.hpp"
@@ -87,6 +88,15 @@ Result check_word_with_user_messages(std::span<const std::string> messages, cons
   const bool is_message = shape.words.data() == kMessageTypeNames.data();
   const bool is_crash_trigger = shape.words.data() == crash_trigger_names().data();
   if (messages.empty() || (!is_message && !is_crash_trigger)) return check_word(value, shape, path);
+  if (allows_any_message(messages)) {
+    const std::size_t name_at = value.text.starts_with("before ")  ? 7
+                                : value.text.starts_with("after ") ? 6
+                                                                   : 0;
+    const bool is_valid = value.kind == ValueKind::text && (name_at != 0) == is_crash_trigger &&
+                          is_valid_message_name(std::string_view{value.text}.substr(name_at));
+    return require(is_valid, value, path,
+                   is_message ? "a message type or any" : "before or after, and a message type");
+  }
   std::vector<std::string> texts{messages.begin(), messages.end()};
   if (is_message) {
     texts.emplace_back("any");

@@ -5,6 +5,7 @@
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/user/user_node.hpp"
+#include "sim/systems/user/user_system.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -83,8 +84,9 @@ class TimeScaleCalibration final : private scenario::Watcher {
   }
 
   void write_to(NodeId node) {
-    const std::string value = std::to_string(writes_.size());
-    const std::array<std::string_view, 3> words{"SET", "k0", value};
+    const bool is_integer = uses_integers(run_.world.options());
+    const std::string value = std::to_string(writes_.size() + (is_integer ? 1 : 0));
+    const std::array<std::string_view, 3> words{"SET", is_integer ? "1" : "k0", value};
     writes_.emplace_back(node, run_.controls().propose(node, words, kTimeScaleMax));
   }
 

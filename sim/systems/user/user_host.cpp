@@ -78,6 +78,7 @@ void UserHost::track_longest_timer(Duration delay) {
 }
 
 std::optional<u32> UserHost::message_index(std::string_view name) {
+  if (allows_any_message(user_code_->messages)) return 0;
   const auto declared_message = std::ranges::find(user_code_->messages, name);
   if (declared_message != user_code_->messages.end()) {
     return static_cast<u32>(declared_message - user_code_->messages.begin());

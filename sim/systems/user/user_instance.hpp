@@ -50,6 +50,7 @@ class UserInstance {
   Finding inspect_server(const std::function<Finding(const AnyServer&)>& inspector);
   void destroy();
 
+  [[nodiscard]] const AnyServer* server() const { return server_.get(); }
   [[nodiscard]] UserHost& host() { return host_; }
   [[nodiscard]] const UserHost& host() const { return host_; }
 

@@ -55,7 +55,7 @@ void UserNode::on_frame(const InMemoryStep& step, const node::FrameReceived& inp
   }
   call(step, {.kind = UserCall::Kind::message,
               .number = input.from.value,
-              .name = user_code_->messages.at(message->place),
+              .name = std::string{message->name},
               .bytes = std::string{message->bytes}});
   after_callbacks(step, input.from);
 }

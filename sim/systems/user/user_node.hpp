@@ -46,6 +46,10 @@ class UserNode : public InMemoryNode, protected UserBinding {
   void inspect(const std::function<Finding(const AnyServer&)>& reader);
 
   [[nodiscard]] const AnyProtocol& code() const { return *user_code_; }
+  /// Null if the node is down, or is a copy that has not been rebuilt yet.
+  [[nodiscard]] const AnyServer* server() const {
+    return instance_ ? instance_->server() : nullptr;
+  }
   [[nodiscard]] UserHost& user_host() { return instance_->host(); }
   [[nodiscard]] std::span<const UserCall> calls() const { return calls_; }
 

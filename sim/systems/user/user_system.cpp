@@ -44,19 +44,15 @@ std::optional<std::string> UserSystem::user_code_error(const AnyProtocol& code) 
   if (names.empty() || names.size() > kUserMessagesMax) {
     return fmt::format("{} must have 1 to {} names", list_name, kUserMessagesMax);
   }
-  const auto is_name_char = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  };
   for (std::size_t at = 0; at < names.size(); ++at) {
     const std::string& name = names[at];
-    if (name.empty() || name.size() > kUserNameBytesMax ||
-        !std::ranges::all_of(name, is_name_char)) {
+    if (!is_valid_message_name(name)) {
       return fmt::format(
           "{} must have 1 to {} letters, digits or underscores",
           code.command.empty() ? fmt::format("{}[{}]", list_name, at) : "each name in " + list_name,
           kUserNameBytesMax);
     }
-    if (name == "any" || name == "sync" || name == "reply" || name == kUnknownMessageType) {
+    if (is_reserved_message_name(name)) {
       return fmt::format("{} has \"{}\", which is a reserved word in scenarios", list_name, name);
     }
     if (std::ranges::count(names, name) > 1) {

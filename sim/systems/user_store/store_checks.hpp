@@ -8,9 +8,19 @@
 
 namespace snowflk::sim {
 
+/// The warnings for a use of the disk that does not fit the fault model.
+struct DiskWarnings {
+  const char* no_restarts = kNoRestartsWarning;
+  const char* no_disk =
+      "the store must survive a crash of all nodes, but acknowledges writes without ever "
+      "calling write(). Global variables and real files survive simulated crashes; use write(), "
+      "or lower \"down\" in \"survives\"";
+};
+
 class StoreChecks final : public Checks {
  public:
-  using Checks::Checks;
+  explicit StoreChecks(const WorldOptions& options, DiskWarnings warnings = {})
+      : Checks(options), warnings_(warnings) {}
   [[nodiscard]] std::unique_ptr<Checks> clone() const override {
     return std::make_unique<StoreChecks>(*this);
   }
@@ -45,7 +55,7 @@ class StoreChecks final : public Checks {
     record_finding(check_store_linearizability(world.history(), checked()));
     const stores::Survives fault_model = fault_model_of(world.options());
     if (uses_disk_ && !saw_restart_ && !fault_model.restarts) {
-      warn("no_restarts", kNoRestartsWarning);
+      warn("no_restarts", warnings_.no_restarts);
     }
     if (uses_disk_ || !saw_restart_ || !fault_model.restarts || fault_model.down != stores::kAll) {
       return;
@@ -54,13 +64,11 @@ class StoreChecks final : public Checks {
       return operation.outcome == Outcome::ok && world.history().reply(operation) == "+OK\r\n";
     };
     if (std::ranges::none_of(world.history().operations(), is_acknowledged)) return;
-    warn("no_disk",
-         "the store must survive a crash of all nodes, but acknowledges writes without ever "
-         "calling write(). Global variables and real files survive simulated crashes; use write(), "
-         "or lower \"down\" in \"survives\"");
+    warn("no_disk", warnings_.no_disk);
   }
 
  private:
+  DiskWarnings warnings_;
   StoreRules rules_;
   bool uses_disk_ = false;
   bool saw_restart_ = false;

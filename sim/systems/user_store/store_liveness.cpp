@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/systems/user/user_system.hpp"
 #include "sim/systems/user_store/store_node.hpp"
 
 namespace snowflk::sim::scenario {
@@ -44,12 +45,19 @@ class FinalOperation {
   [[nodiscard]] bool is_write() const { return kind_ != stores::Operation::read; }
   [[nodiscard]] bool is_done() const { return count(Outcome::ok) != 0; }
 
+  /// A value that no client has written.
+  [[nodiscard]] std::string final_value(std::size_t attempt) const {
+    return uses_integers(run_.world.options()) ? std::to_string(1'000'000 + attempt)
+                                               : fmt::format("last.{}", attempt);
+  }
+
   void send_attempt(NodeId node, Duration timeout) {
     if (!run_.world.is_up(node) || run_.world.has_permanent_fault(node)) return;
-    const std::string value = fmt::format("last.{}", attempts_.size() + 1);
+    const std::string value = final_value(attempts_.size() + 1);
+    const std::string first_value = final_value(1);
     std::vector<std::string_view> words{is_write() ? "SET" : "GET", key_};
     if (is_write()) words.emplace_back(value);
-    if (kind_ == stores::Operation::cas) words.insert(words.end(), {"IFEQ", "last.1"});
+    if (kind_ == stores::Operation::cas) words.insert(words.end(), {"IFEQ", first_value});
     attempts_.push_back(run_.controls().propose(node, words, run_.world.options().converge_within));
     const VirtualTime end = run_.world.now() + timeout;
     while (operation(attempts_.back()).outcome == Outcome::pending && run_.advance(end)) {
@@ -108,7 +116,7 @@ bool check_store_liveness(RunState& run, VirtualTime limit) {
   for (const Operation& operation : run.world.history().operations()) {
     if (keys.size() < kFinalKeysMax) keys.emplace(run.world.history().word(operation, 1));
   }
-  if (keys.empty()) keys.emplace("k0");
+  if (keys.empty()) keys.emplace(uses_integers(run.world.options()) ? "1" : "k0");
   bool all_were_read = true;
   for (const bool is_write : {false, true}) {
     const auto kind = is_write ? stores::Operation::write : stores::Operation::read;

@@ -51,6 +51,11 @@ void StoreNode::after_step(World& world, const node::Effects& effects) {
   }
 }
 
+std::string StoreNode::describe_threads() const {
+  const auto* store_server = dynamic_cast<const StoreServer*>(server());
+  return store_server == nullptr ? "" : store_server->describe_threads();
+}
+
 void StoreNode::add_to_digest(Digest& digest) const {
   for (const UserCall& user_call : calls()) digest.add(hash64(as_bytes(user_call.answer), 0));
 }

@@ -22,6 +22,9 @@ class StoreNode final : public UserNode {
   void jump_clock(Host& host, Duration offset, Schedule& schedule) const override;
   void reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTime now) const override;
 
+  /// See AnyStoreNode::describe_threads().
+  [[nodiscard]] std::string describe_threads() const;
+
   // Status and descriptions for reports; see store_descriptions.cpp.
   [[nodiscard]] NodeStatus status() const override {
     return {.keys = observed_state_.fields.size() + 1};

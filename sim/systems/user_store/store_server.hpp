@@ -22,6 +22,7 @@ class StoreServer final : public AnyServer, private stores::Host {
   [[nodiscard]] std::string_view printed() const override { return captured_output_; }
   [[nodiscard]] bool is_lost() const override { return node_->is_lost(); }
   [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
+  [[nodiscard]] std::string describe_threads() const { return node_->describe_threads(); }
   // Unused: a store exposes no Raft log.
   void on_proposal(protocol::Host&, std::string_view) override {}
   [[nodiscard]] protocol::Status status() const override { return {}; }

@@ -32,7 +32,7 @@ std::map<std::filesystem::path, std::string_view> project_template_files(
       files[std::filesystem::path{arguments.directory} / path.substr(folder.size())] = text;
     }
   };
-  const std::string template_prefix = arguments.kind == "store" ? "store/" : "";
+  const std::string template_prefix = arguments.kind == "raft" ? "" : arguments.kind + '/';
   add(template_prefix + arguments.language + '/');
   if (arguments.solved) add(template_prefix + "solved/");
   return files;
@@ -40,6 +40,9 @@ std::map<std::filesystem::path, std::string_view> project_template_files(
 
 Exit write_project(const NewProjectArguments& arguments) {
   if (arguments.directory.empty()) return fail_with("DIR: the value is empty");
+  if (arguments.kind == "rpc-raft" && arguments.language != "go") {
+    return fail_with("--kind rpc-raft: the harness exists only for go");
+  }
   if (arguments.solved && arguments.language != "python") {
     return fail_with("--solved: only the python project has a solution");
   }
@@ -73,8 +76,9 @@ void add_sim_new(CLI::App& sim, Action& action) {
   command
       ->add_option(
           "--kind", arguments->kind,
-          "raft: the simulator checks its log; store: any protocol, checked by its replies [raft]")
-      ->check(CLI::IsMember({"raft", "store"}));
+          "raft: the simulator checks its log; store: any protocol, checked by its replies; "
+          "rpc-raft: a harness for a Go Raft with blocking calls, as in MIT 6.5840 [raft]")
+      ->check(CLI::IsMember({"raft", "store", "rpc-raft"}));
   command->add_flag(
       "--solved", arguments->solved,
       "For python: write a complete Raft or three stores, with bugs that can be switched on");

@@ -1,10 +1,11 @@
-// The options for testing other nodes: --node and its settings, and --example-raft.
+// The options for testing other nodes: --node, --maelstrom, their settings, and --example-raft.
 #include <cstdlib>
 #include <memory>
 
 #include <CLI/CLI.hpp>
 
-#include "sim/host/node/with_program.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/maelstrom/with_maelstrom.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/example_raft.hpp"
 
@@ -12,32 +13,48 @@ namespace snowflk::host::cli {
 
 ActionMiddleware add_node_options(CLI::App& command) {
   const auto arguments = std::make_shared<ProgramOptions>();
-  auto* node = command.add_option("--node", arguments->command,
-                                  "Test the Raft or store that this shell command runs; see "
-                                  "docs/test/ANY_LANGUAGE.md and ANY_STORE.md");
-  node->option_text("COMMAND")->check(
-      [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
+  const auto add_program = [&](const char* flag, const char* description) {
+    return command.add_option(flag, arguments->command, description)
+        ->option_text("COMMAND")
+        ->check([](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
+  };
+  auto* node = add_program("--node",
+                           "Test the Raft or store that this shell command runs; see "
+                           "docs/test/ANY_LANGUAGE.md and ANY_STORE.md");
+  auto* maelstrom = add_program("--maelstrom",
+                                "Test the unmodified Maelstrom lin-kv node that this shell command "
+                                "or .wasm file runs; see docs/test/MAELSTROM.md");
+  maelstrom->excludes(node)->each([arguments](const auto&) { arguments->is_maelstrom = true; });
   command
-      .add_option("--node-timeout", arguments->timeout_text,
-                  "The timeout for each reply of the --node program [10s]")
-      ->needs(node);
-  command
-      .add_flag("--process-per-start", arguments->process_per_start,
-                "Spawn a new --node process each time a node starts")
-      ->needs(node);
+      .add_option("--faults", arguments->maelstrom_faults,
+                  "For --maelstrom, the faults besides partitions, delay and loss: duplicates, "
+                  "pauses, drift, crashes, restarts")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->needs(maelstrom);
+  command.add_option("--node-timeout", arguments->timeout_text,
+                     "The timeout for each reply of the --node or --maelstrom program [10s]");
+  command.add_flag("--process-per-start", arguments->process_per_start,
+                   "Start the --node or --maelstrom program from scratch each time a node starts");
   const auto example = std::make_shared<std::string>();  // "true" if the flag has no value
   command
       .add_flag(kExampleRaftFlag, *example,
                 "Test the playground's example Raft; --example-raft=NAME or $MISTAKE enables a bug")
-      ->excludes(node);
+      ->excludes(node, maelstrom);
   return [arguments, example](const Target& target, const Action& action) {
-    if (!example->empty() && *example != "false") {
-      // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
-      if (*example != "true") ::setenv("MISTAKE", example->c_str(), 1);
-      return run_with_example_raft(target, action);
+    if (!arguments->command.empty()) {
+      return (arguments->is_maelstrom ? run_with_maelstrom : run_with_program)(target, *arguments,
+                                                                               action);
     }
-    return arguments->command.empty() ? action(target)
-                                      : run_with_program(target, *arguments, action);
+    if (arguments->process_per_start || !arguments->timeout_text.empty()) {
+      return fail_with(
+          std::string{arguments->process_per_start ? "--process-per-start" : "--node-timeout"} +
+          " requires --node or --maelstrom");
+    }
+    if (example->empty() || *example == "false") return action(target);
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
+    if (*example != "true") ::setenv("MISTAKE", example->c_str(), 1);
+    return run_with_example_raft(target, action);
   };
 }
 

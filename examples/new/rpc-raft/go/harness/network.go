@@ -1,0 +1,140 @@
+// Package harness connects a Raft to snowflk through Maelstrom's node protocol.
+//
+// It needs no locks, because under WASI a goroutine runs until it blocks.
+package harness
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"log"
+	"math/rand"
+	"os"
+	"reflect"
+	"strings"
+	"time"
+)
+
+// A Call fails if it gets no reply within this time.
+const callTimeout = 500 * time.Millisecond
+
+type message struct {
+	Source      string `json:"src"`
+	Destination string `json:"dest"`
+	Body        body   `json:"body"`
+}
+
+type body struct {
+	Type      string          `json:"type"`
+	ID        int64           `json:"msg_id,omitempty"`
+	InReplyTo int64           `json:"in_reply_to,omitempty"`
+	Nodes     []string        `json:"node_ids,omitempty"`
+	Arguments json.RawMessage `json:"args,omitempty"`
+	Key       json.RawMessage `json:"key,omitempty"`
+	Value     json.RawMessage `json:"value,omitempty"`
+	From      json.RawMessage `json:"from,omitempty"`
+	To        json.RawMessage `json:"to,omitempty"`
+	Code      int             `json:"code,omitempty"`
+	Name      string          `json:"name,omitempty"`
+	Text      string          `json:"text,omitempty"`
+}
+
+var (
+	self string // this node's name, such as "n1"
+	// The ids start at random, so that a reply from before a restart matches no call.
+	lastID       = rand.Int63n(1_000_000) * 1_000_000
+	pendingCalls = map[int64]chan body{}
+)
+
+func encode(value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	if err != nil {
+		log.Fatalf("cannot encode %T: %v", value, err)
+	}
+	return text
+}
+
+func decode(text []byte, value any) {
+	if err := json.Unmarshal(text, value); err != nil {
+		log.Fatalf("cannot decode %s as %T: %v", text, value, err)
+	}
+}
+
+func sendNow(destination string, content body) {
+	fmt.Printf("%s\n", encode(message{self, destination, content}))
+}
+
+func send(destination string, content body) {
+	afterSaving(func() { sendNow(destination, content) })
+}
+
+func reply(request message, content body) {
+	content.InReplyTo = request.Body.ID
+	send(request.Source, content)
+}
+
+// call sends a request and waits for its reply, or until timeout delivers.
+func call(destination string, request body, timeout <-chan time.Time) (body, bool) {
+	lastID++
+	request.ID = lastID
+	answer := make(chan body, 1)
+	pendingCalls[request.ID] = answer
+	defer delete(pendingCalls, request.ID)
+	if destination == "disk" {
+		sendNow(destination, request)
+	} else {
+		send(destination, request)
+	}
+	select {
+	case content := <-answer:
+		return content, true
+	case <-timeout:
+		return body{}, false
+	}
+}
+
+// Peer is another node, or this one.
+type Peer struct{ name string }
+
+// Call invokes a method such as "Raft.RequestVote" on the peer. If it returns false, the request or
+// the reply was lost or is late.
+func (peer *Peer) Call(method string, arguments, result any) bool {
+	noteActivity()
+	defer noteActivity()
+	timeout := time.NewTimer(callTimeout)
+	defer timeout.Stop()
+	request := body{Type: method[strings.Index(method, ".")+1:], Arguments: encode(arguments)}
+	answer, ok := call(peer.name, request, timeout.C)
+	if ok {
+		decode(answer.Arguments, result)
+	}
+	return ok
+}
+
+func serveCall(raft Raft, request message) {
+	method := reflect.ValueOf(raft).MethodByName(request.Body.Type)
+	if !method.IsValid() || method.Type().NumIn() != 2 {
+		log.Fatalf("the Raft has no exported method %s(arguments, reply)", request.Body.Type)
+	}
+	arguments := reflect.New(method.Type().In(0))
+	result := reflect.New(method.Type().In(1).Elem())
+	decode(request.Body.Arguments, arguments.Interface())
+	method.Call([]reflect.Value{arguments.Elem(), result})
+	reply(request, body{Type: request.Body.Type + "_reply", Arguments: encode(result.Interface())})
+	noteActivity()
+}
+
+// receive hands replies to their callers, and runs handle in a new goroutine for each other message.
+func receive(handle func(message)) {
+	lines := bufio.NewScanner(os.Stdin)
+	for lines.Buffer(nil, 16<<20); lines.Scan(); {
+		var received message
+		decode(lines.Bytes(), &received)
+		if received.Body.InReplyTo == 0 {
+			go handle(received)
+		} else if answer, ok := pendingCalls[received.Body.InReplyTo]; ok {
+			delete(pendingCalls, received.Body.InReplyTo)
+			answer <- received.Body
+		}
+	}
+}

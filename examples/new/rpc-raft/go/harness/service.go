@@ -1,0 +1,182 @@
+package harness
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"log"
+	"reflect"
+	"slices"
+)
+
+// The service asks for a snapshot after so many entries, so that even short runs install some.
+const entriesPerSnapshot = 5
+
+// Maelstrom's error codes.
+const (
+	unavailable        = 11
+	keyDoesNotExist    = 20
+	preconditionFailed = 22
+)
+
+// Raft is what every Raft must offer. Snapshot and CondInstallSnapshot are optional.
+type Raft interface {
+	Start(command any) (index, term int, isLeader bool)
+	GetState() (term int, isLeader bool)
+}
+
+// ApplyMessage has the fields that the service reads from a message of the apply channel.
+type ApplyMessage struct {
+	CommandValid  bool
+	Command       any
+	CommandIndex  int
+	SnapshotValid bool
+	Snapshot      []byte
+	SnapshotTerm  int
+	SnapshotIndex int
+}
+
+// store is the replicated state machine.
+type store struct {
+	Applied int
+	Values  map[string]json.RawMessage
+}
+
+var activity = make(chan struct{}, 1)
+
+// noteActivity has the role of the Raft checked as soon as it is free.
+func noteActivity() {
+	select {
+	case activity <- struct{}{}:
+	default:
+	}
+}
+
+// agree fails the run if any node gives another value for the same name.
+func agree(name string, value any) {
+	send("snowflk", body{Type: "agree", Name: name, Value: encode(value)})
+}
+
+func fail(format string, values ...any) {
+	sendNow("snowflk", body{Type: "fail", Text: fmt.Sprintf(format, values...)})
+}
+
+func watchLeadership(raft Raft) {
+	reportedTerm := -1
+	for range activity {
+		if term, isLeader := raft.GetState(); isLeader && term != reportedTerm {
+			reportedTerm = term
+			agree(fmt.Sprint("the leader of term ", term), self)
+			send("snowflk", body{Type: "reached", Name: "elected"})
+		}
+	}
+}
+
+func (state *store) execute(request body) body {
+	key := string(request.Key)
+	old, exists := state.Values[key]
+	switch {
+	case request.Type == "write":
+		state.Values[key] = request.Value
+	case !exists:
+		return body{Type: "error", Code: keyDoesNotExist}
+	case request.Type == "read":
+		return body{Type: "read_ok", Value: old}
+	case !bytes.Equal(old, request.From):
+		return body{Type: "error", Code: preconditionFailed}
+	default:
+		state.Values[key] = request.To
+	}
+	return body{Type: request.Type + "_ok"}
+}
+
+func (state *store) applyCommand(raft Raft, index int, command any) {
+	if index != state.Applied+1 {
+		fail("the Raft applies index %d after index %d", index, state.Applied)
+	}
+	state.Applied = index
+	text, isRequest := command.(string) // A Raft may add entries of its own.
+	if !isRequest || !json.Valid([]byte(text)) {
+		agree(fmt.Sprint("the command at index ", index), command)
+	} else {
+		var request message
+		decode([]byte(text), &request)
+		agree(fmt.Sprint("the command at index ", index), request.Body)
+		if answer := state.execute(request.Body); request.Destination == self {
+			reply(request, answer)
+		}
+	}
+	if compactor, ok := raft.(interface{ Snapshot(int, []byte) }); ok && index%entriesPerSnapshot == 0 {
+		compactor.Snapshot(index, encode(state))
+	}
+}
+
+func (state *store) restore(snapshot []byte) {
+	*state = store{Values: map[string]json.RawMessage{}}
+	if len(snapshot) != 0 {
+		decode(snapshot, state)
+	}
+}
+
+func (state *store) applySnapshot(raft Raft, applied ApplyMessage) {
+	installer, ok := raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	if ok && !installer.CondInstallSnapshot(applied.SnapshotTerm, applied.SnapshotIndex, applied.Snapshot) {
+		return
+	}
+	state.restore(applied.Snapshot)
+	send("snowflk", body{Type: "reached", Name: "snapshot_applied"})
+	if state.Applied != applied.SnapshotIndex {
+		fail("the Raft applies the snapshot of index %d as index %d", state.Applied, applied.SnapshotIndex)
+	}
+}
+
+// commonFields converts a Raft's own type of apply message.
+func commonFields(own any) (applied ApplyMessage) {
+	to := reflect.ValueOf(&applied).Elem()
+	for _, field := range reflect.VisibleFields(to.Type()) {
+		if from := reflect.ValueOf(own).FieldByName(field.Name); from.IsValid() {
+			to.FieldByIndex(field.Index).Set(from.Convert(field.Type))
+		}
+	}
+	return applied
+}
+
+// Run serves Maelstrom's lin-kv workload with the Raft that makeRaft returns.
+func Run[Applied any, Node Raft](makeRaft func([]*Peer, int, *Persister, chan Applied) Node) {
+	log.SetFlags(0)
+	var raft Raft
+	started := make(chan struct{})
+	start := func(request message) {
+		self = request.Destination
+		var peers []*Peer
+		for _, name := range request.Body.Nodes {
+			peers = append(peers, &Peer{name})
+		}
+		persister, channel := loadPersister(), make(chan Applied)
+		var state store
+		state.restore(persister.ReadSnapshot())
+		raft = makeRaft(peers, slices.Index(request.Body.Nodes, self), persister, channel)
+		close(started)
+		reply(request, body{Type: "init_ok"})
+		go watchLeadership(raft)
+		for own := range channel {
+			if applied := commonFields(own); applied.SnapshotValid {
+				state.applySnapshot(raft, applied)
+			} else if applied.CommandValid {
+				state.applyCommand(raft, applied.CommandIndex, applied.Command)
+			}
+		}
+	}
+	receive(func(request message) {
+		if request.Body.Type == "init" {
+			start(request)
+			return
+		}
+		<-started
+		if request.Source[0] == 'n' {
+			serveCall(raft, request)
+		} else if _, _, isLeader := raft.Start(string(encode(request))); !isLeader {
+			reply(request, body{Type: "error", Code: unavailable})
+		}
+	})
+}

@@ -1,0 +1,104 @@
+#include "sim/systems/maelstrom/maelstrom_system.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/user_frame.hpp"
+#include "sim/scenario/run/run_state.hpp"
+#include "sim/systems/user_store/store_checks.hpp"
+#include "sim/systems/user_store/store_system.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr DiskWarnings kMaelstromDiskWarnings{
+    .no_restarts =
+        "the nodes write to the disk service but never restart, so recovery was not tested; add "
+        "--faults restarts",
+    .no_disk =
+        "the nodes restart, but acknowledge writes without ever using the disk service, so they "
+        "lose their state; use the service, or replace `restarts` by `crashes` in --faults"};
+
+std::string describe_all_threads(const World& world) {
+  std::string text;
+  for (const Host& host : world.supervisor().hosts()) {
+    for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
+      text += fmt::format("  n{}: {}\n", host.id.value, line);
+    }
+  }
+  return text.empty() ? "" : "the threads at the end:\n" + text;
+}
+
+class MaelstromSystem final : public StoreSystem {
+ public:
+  [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
+    return invalid(fault_model_of(code));
+  }
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<StoreChecks>(options, kMaelstromDiskWarnings);
+  }
+  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
+    return CommandMix::integer_registers;
+  }
+  [[nodiscard]] bool starts_clocks_at_zero() const override { return true; }
+  [[nodiscard]] Isolation isolation(const WorldOptions& /*options*/) const override {
+    return Isolation::none;  // Each node has its own process anyway.
+  }
+  // Few of these programs are written for one or two nodes, and each node costs a process.
+  void complete_scope(Scope& scope) const override {
+    if (scope.limits_cluster_size()) return;
+    scope.nodes_min = 3;
+    scope.nodes_max = 5;
+  }
+
+  [[nodiscard]] bool expects_crashes(const WorldOptions& options) const override {
+    return fault_model_of(options).down != 0;
+  }
+  // The message types are not declared, so choose among those in flight.
+  [[nodiscard]] std::string choose_crash_trigger(World& world, const Fault& fault) const override {
+    std::set<std::string> effects{"reply", "sync"};
+    const auto& messages = world.links().network().messages();
+    for (const u64 slot : messages.slots_in_use())
+      effects.emplace(frame_name(messages[slot].bytes));
+    const u64 choice = world.faults().target_stream(fault.kind).below(effects.size());
+    return *std::next(effects.begin(), static_cast<std::ptrdiff_t>(choice));
+  }
+
+  // A deadlock that spares some threads shows only as a lack of progress.
+  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
+    if (StoreSystem::converges(run, limit)) return true;
+    if (run.violation && run.violation->property == "convergence") {
+      run.violation->details += describe_all_threads(run.world);
+    }
+    return false;
+  }
+  [[nodiscard]] std::string violation_notes(const Violation& violation) const override {
+    if (violation.property == "determinism") {
+      return violation.details +
+             "note: With --maelstrom, clocks and random numbers are under control. The simulator "
+             "does not control files that change between runs, the processor's time stamp counter "
+             "and random numbers, or, in most containers, memory addresses.\n";
+    }
+    if (violation.property == "interface") {
+      return violation.details +
+             "the rule: A node follows Maelstrom's protocol, and does only what the simulator can "
+             "control (docs/test/MAELSTROM.md).\n";
+    }
+    if (violation.property != "convergence") return StoreSystem::violation_notes(violation);
+    return violation.details +
+           "the rule: After the faults stop, the nodes serve the read, write and cas requests of "
+           "lin-kv, the only Maelstrom workload that snowflk runs.\n";
+  }
+  [[nodiscard]] std::string_view bisect_caveat() const override { return {}; }
+};
+
+}  // namespace
+
+const UserSystem& maelstrom_system() {
+  static const MaelstromSystem kSystem;
+  return kSystem;
+}
+
+}  // namespace snowflk::sim

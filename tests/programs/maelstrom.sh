@@ -1,0 +1,103 @@
+#!/usr/bin/env bash
+# Tests --maelstrom with native programs. The second argument selects the rows that contain it.
+# shellcheck source=tests/programs/common.sh
+. "$(dirname "$0")/common.sh"
+
+cp "$top"/tests/programs/maelstrom/*.{py,mjs} .
+echo 'int main() {}' | c++ -x c++ -static -o static -
+cat >wrapper.sh <<'END'
+#!/bin/bash
+how=$(echo plain | cat)
+python3 odd.py "$how"
+END
+chmod +x wrapper.sh
+cat >values.json <<'END'
+{"story": "Any JSON value is sent as it is.", "script": [
+  {"propose": ["SET", "[1]", "{\"a\":[true,1.5]}"], "to": 2}, {"run": "1s"},
+  {"propose": ["SET", "[1]", "text", "IFEQ", "{\"a\":[true,1.5]}"], "to": 3}, {"run": "1s"},
+  {"propose": ["GET", "[1]"], "to": 1}, {"run": "1s"}]}
+END
+
+swarm() { exits "$1" snowflk sim swarm --seeds "$2" --failures none --maelstrom "${@:3}"; }
+passes() { swarm 0 1..3 "$@" --twice 100% --strict; }
+reports() {  # reports EXIT HOW TEXT OPTION...
+  exits "$1" snowflk sim run values.json --maelstrom "python3 odd.py $2" "${@:4}"
+  says "$3"
+}
+refuses() { swarm 1 1 "$1" "${@:3}"; says "$2"; }
+finds() {  # finds EXIT TEXT OPTION...: a hunt fails, and its shrunk scenario fails the same way.
+  exits "$1" snowflk sim hunt --seed 1 --runs 1000 --maelstrom "${@:3}"
+  says "$2"
+  exits "$1" eval "$(offered 'to read its story')"
+  says "$2"
+}
+needs_its_faults() {  # A reply before the write is durable; the saved failure needs its --faults.
+  exits 5 snowflk sim swarm --seeds 7..7 --maelstrom 'python3 odd.py early_disk' --faults restarts
+  exits 1 snowflk sim replay snowflk-swarm-seed7.trace --maelstrom 'python3 odd.py disk'
+  says 'add --faults restarts'
+}
+carries_any_message() {
+  green snowflk sim run values.json --maelstrom 'python3 odd.py chatty' --page page.html --verbose
+  says 'prints: <b>got</b> cas'
+  says a__b____
+  says 'answers request 11 with "text"'
+}
+has_no_process() { ! grep -qsa "$1" /proc/[0-9]*/cmdline; }
+leaves_no_process() {  # leaves_no_process SIGNAL
+  local name=marker$$ pattern="[m]arker$$"
+  snowflk sim hunt --jobs 2 --maelstrom "python3 threads.py $name" >out 2>&1 &
+  sleep 2
+  ! has_no_process "$pattern" || fail "no node is running"
+  kill -"$1" $!
+  wait $! || true
+  for _ in {1..50}; do has_no_process "$pattern" && return; sleep 0.1; done
+  fail "a node has outlived the command"
+}
+
+run_table "${2:-}" 3<<'END'
+passes maelstrom_node
+passes 'python3 threads.py' --faults pauses,drift
+passes 'python3 tasks.py'
+passes 'node node.mjs'
+passes 'python3 odd.py busy'
+passes ./wrapper.sh --process-per-start
+passes 'python3 odd.py 13'
+
+finds 5 'not linearizable' 'maelstrom_node race'
+finds 7 'waits for a mutex that thread 2 holds' 'maelstrom_node deadlock'
+swarm 5 1..5 'python3 odd.py 11'
+swarm 0 1..2 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
+swarm 4 1..5 maelstrom_node --faults crashes; says 'n2: thread 1 waits for input'
+
+swarm 0 1..8 'python3 odd.py disk' --faults restarts --strict
+swarm 0 1..2 'python3 odd.py disk'; says 'add --faults restarts'
+needs_its_faults
+
+carries_any_message
+reports 3 socket 'opens a socket'
+reports 3 file 'changes the file written.log'; [ ! -e written.log ]
+reports 3 child 'starts a child process'
+reports 7 spin 'runs for 1s without waiting' --node-timeout 1s
+reports 7 stuck 'is deadlocked: thread 1 waits for a lock or condition'
+reports 3 alarm 'sets a timer that raises a signal'
+reports 7 abort 'was killed by SIGABRT'; says 'last words'
+reports 7 exit 'exited with code 1'; says lin-kv
+reports 3 text 'which is not a JSON object'
+reports 3 service "uses Maelstrom's seq-kv service"
+reports 3 stranger 'a node from n1 to n3'
+reports 3 broadcast "runs only Maelstrom's lin-kv workload"
+reports 3 wrong_id 'the msg_id of its request'
+reports 3 disagree 'two steps disagree on `x`'
+swarm 4 1 'python3 odd.py silent'; says 'has not answered init'
+swarm 6 1..2 'python3 odd.py changing' --twice 100%; says 'does not control'
+
+refuses ./static 'linked statically'
+refuses 'go run .' 'GOOS=wasip1 GOARCH=wasm go build'
+refuses ./missing 'was not found'
+refuses 'python3 missing.py' 'No such file'
+refuses 'python3 odd.py plain | cat' 'must not redirect' --node-timeout 1s
+refuses missing.wasm 'cannot be loaded'
+refuses maelstrom_node 'expected duplicates, pauses' --faults fire
+leaves_no_process TERM
+leaves_no_process KILL
+END
