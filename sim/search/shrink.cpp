@@ -80,7 +80,7 @@ class Shrinker {
   /// The passes that remove the most steps per run, for nodes whose runs are expensive.
   void run_coarse_passes() {
     constexpr std::size_t kChunksMax = 8;
-    run_passes(slice_by_causes);
+    run_passes(unscript_polling, slice_by_causes);
     if (has_scripted_disk_steps(*best_)) {
       try_adopt(with_automatic_disks(*best_, false));
     }

@@ -80,6 +80,19 @@ void unscript_timers(ShrinkState& best) {
   best.try_shorter_candidates("unscripted timers", std::move(candidates));
 }
 
+void unscript_polling(ShrinkState& best) {
+  constexpr u64 kWakeStepsMin = 300;
+  const u64 wakes = count_steps(*best, scenario::Verb::wake);
+  if (wakes < kWakeStepsMin || wakes < best.size() / 3) return;
+  // The failure may happen in the last timer, so the run must still last that long.
+  RecordedRun candidate = *best;
+  scenario::Step end{scenario::Verb::run};
+  end.args<scenario::IntervalArgs>().interval = milliseconds(100);
+  end.not_before = candidate.scenario.script.back().not_before;
+  candidate.scenario.script.push_back(end);
+  best.try_candidates("unscripted timers", {with_automatic_timers_from(candidate, 0)});
+}
+
 // Without scripted elections the seed decides who becomes leader, so try several seeds.
 bool unscript_all(ShrinkState& best) {
   constexpr u64 kSeedsPerCandidate = 8;

@@ -19,6 +19,9 @@ void unscript_disks(ShrinkState& best);
 /// Lets timers fire automatically. This helps with failures that need many timeouts, such as a
 /// busy-looping node.
 void unscript_timers(ShrinkState& best);
+/// Lets all timers fire automatically if they fill the schedule, as those of a program that polls
+/// do. Run it first: once steps have been removed, the timers rarely fire as scripted.
+void unscript_polling(ShrinkState& best);
 
 // The following passes do nothing if the schedule has at most `kReadableStepsMax` steps.
 

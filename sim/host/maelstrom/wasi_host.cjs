@@ -332,8 +332,8 @@ function loadProgram(words) {
   );
   if (foreign) {
     throw new Error(
-  // A constant program name keeps the path of the file out of the run.
-        'GOOS=wasip1, and Rust for wasm32-wasip1',
+      `it imports ${foreign.module}.${foreign.name}, which is not in WASI preview 1. ` +
+        'Build Go with GOOS=wasip1, and Rust for wasm32-wasip1',
     );
   }
   // The program's own name is constant, so that moving the file does not change a run.
