@@ -12,6 +12,7 @@ dependencies:
   - sysroot_linux-64=2.28
   - binutils
   - cmake>=3.25
+  - make
   - ninja
   - cli11
   - fmt

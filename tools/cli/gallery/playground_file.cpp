@@ -24,8 +24,9 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
   auto page = read_file(path);
   if (!page || !page->contains(kRunPlaceholder)) {
     return std::unexpected{fmt::format(
-        "this program was built without the playground. Install the package snowflk, or run this "
-        "in the sources: tools/playground {}",
+        "the playground is not installed. The tarball, the wheel and the .deb of a release have "
+        "it. "
+        "To build it, run this in the sources, on Debian or Ubuntu: tools/playground {}",
         path)};
   }
   if (!page->contains(fmt::format("<!--build {}-->", build_id()))) {
