@@ -92,7 +92,9 @@ class RandomEdit {
       auto& words = step.args<scenario::RequestArgs>().command;
       const bool is_read = words.size() == 2;
       words = {is_read ? "SET" : "GET", words[1]};
-      if (is_read) words.push_back("v" + std::to_string(below(10)));
+      const WorldOptions& options = recording_.options;
+      const bool is_integer = options.system->commands(options) == CommandMix::integer_registers;
+      if (is_read) words.push_back((is_integer ? "100" : "v") + std::to_string(below(10)));
     } else if (step.nodes.size() == 1) {
       step.nodes[0].number = random_node();
     } else if (step.verb == Verb::deliver || step.verb == Verb::duplicate) {

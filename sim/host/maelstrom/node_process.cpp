@@ -45,6 +45,23 @@ sim::Violation deadlock_violation(std::string_view threads) {
   return sim::violation_of("assertion", text, "deadlock");
 }
 
+/// A node that exits. Its last error message is part of the failure's identity, so that the
+/// shrinker does not slip from one crash to another.
+sim::Violation exit_violation(const std::string& how, std::string_view error_output) {
+  constexpr auto kErrorWords = std::to_array<std::string_view>(
+      {"panic", "fatal error", "Error", "Exception", "Assertion", "what():"});
+  constexpr std::size_t kMessageBytesCompared = 40;  // The rest often has values of the run.
+  std::string message;
+  for (const std::string& line : sim::printable_lines(error_output)) {
+    for (const std::string_view word : kErrorWords) {
+      if (line.contains(word)) message = line.substr(line.find(word));
+    }
+  }
+  sim::Violation violation = sim::fatal(how);
+  violation.rule += sim::fatal(message).rule.substr(0, kMessageBytesCompared);
+  return violation;
+}
+
 }  // namespace
 
 NodeProcess::NodeProcess(const NodeStart& start)
@@ -106,7 +123,8 @@ std::optional<std::string> NodeProcess::take_records() {
       case RecordKind::error_output: error_output_ += payload; break;
       case RecordKind::idle:
       case RecordKind::threads: last_payload = payload; break;
-      case RecordKind::failed: fail(sim::fatal(sim::printable(payload, kReasonBytesMax)));
+      case RecordKind::failed:
+        fail(exit_violation(sim::printable(payload, kReasonBytesMax), error_output_));
       case RecordKind::deadlock: fail(deadlock_violation(payload));
       case RecordKind::unsupported:
         fail(sim::interface_violation(sim::printable(payload, kReasonBytesMax)));
@@ -133,7 +151,7 @@ std::string NodeProcess::exchange(StepHeader header, std::string_view input) {
     ::poll(files, unsent.empty() ? 1 : 2, program::PollTimeout::kSliceMs);
     if (files[0].revents == 0) continue;
     if (program::read_into(record_file_, received_) == 0) {
-      fail(sim::fatal(program::describe_exit_code(end())));
+      fail(exit_violation(program::describe_exit_code(end()), error_output_));
     }
     if (auto payload = take_records()) return *std::move(payload);
   }

@@ -16,6 +16,7 @@
 
 namespace snowflk::maelstrom {
 
+// NOLINTBEGIN(performance-enum-size): the headers must have no padding.
 enum class StepKind : std::uint32_t {
   run,                 // The payload is appended to standard input.
   run_without_delays,  // Like `run`, but no thread is delayed. Used during initialization.
@@ -40,6 +41,8 @@ enum class RecordKind : std::uint32_t {
   unsupported,
   deadlock  // The text is as for `threads`.
 };
+
+// NOLINTEND(performance-enum-size)
 
 struct RecordHeader {
   RecordKind kind = RecordKind::output;

@@ -49,6 +49,7 @@ int lock_core(int core) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   ("snowflk-core-" + std::to_string(core)).copy(&address.sun_path[1], sizeof address.sun_path - 1);
   const int lock = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (lock < 0) return -1;
   if (::bind(lock, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return lock;
   ::close(lock);
   return -1;
@@ -129,8 +130,8 @@ void claim_core() {
   const int preferred = claim.core >= 0 ? claim.core : std::max(0, ::sched_getcpu());
   for (int offset = 0; offset < CPU_SETSIZE && claim.lock < 0; ++offset) {
     claim.core = (preferred + offset) % CPU_SETSIZE;
-    if (CPU_ISSET(static_cast<std::size_t>(claim.core), &claim.usable))
-      claim.lock = lock_core(claim.core);
+    const bool is_usable = CPU_ISSET(static_cast<std::size_t>(claim.core), &claim.usable) != 0;
+    if (is_usable) claim.lock = lock_core(claim.core);
   }
   if (claim.lock < 0) return;
   cpu_set_t one_core{};

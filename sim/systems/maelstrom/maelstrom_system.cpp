@@ -60,8 +60,9 @@ class MaelstromSystem final : public StoreSystem {
   [[nodiscard]] std::string choose_crash_trigger(World& world, const Fault& fault) const override {
     std::set<std::string> effects{"reply", "sync"};
     const auto& messages = world.links().network().messages();
-    for (const u64 slot : messages.slots_in_use())
+    for (const u64 slot : messages.slots_in_use()) {
       effects.emplace(frame_name(messages[slot].bytes));
+    }
     const u64 choice = world.faults().target_stream(fault.kind).below(effects.size());
     return *std::next(effects.begin(), static_cast<std::ptrdiff_t>(choice));
   }

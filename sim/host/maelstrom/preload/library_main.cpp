@@ -89,7 +89,7 @@ long call_directly(long number, Arguments... arguments) {
 template <auto kReplacement, class Lock>
 int call_original(const char* name, Lock* lock) {
   static constinit std::atomic<int (*)(Lock*)> original = nullptr;
-  if (original == nullptr) original = std::bit_cast<int (*)(Lock*)>(::dlsym(RTLD_NEXT, name));
+  if (original == nullptr) original = reinterpret_cast<int (*)(Lock*)>(::dlsym(RTLD_NEXT, name));
   return original.load()(lock);
 }
 

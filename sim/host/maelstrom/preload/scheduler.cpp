@@ -142,8 +142,10 @@ Thread& choose_thread() {
       if (!thread.is_live || thread.wait.kind != Wait::Kind::none) continue;
       if (&thread == scheduler().delayed_thread) {
         if (chosen == nullptr) chosen = &thread;
-      } else if (++runnable_count == 1 || scheduler().choices.below(runnable_count) == 0)
-        chosen = &thread;
+        continue;
+      }
+      runnable_count += 1;
+      if (runnable_count == 1 || scheduler().choices.below(runnable_count) == 0) chosen = &thread;
     }
     if (chosen != nullptr) return *chosen;
   }
@@ -208,7 +210,7 @@ void enter_run() {
 
 Thread& current_thread() { return *scheduler().current; }
 std::span<Thread> threads() {
-  return {std::bit_cast<Thread*>(scheduler().slots.data()), scheduler().slots_used};
+  return {reinterpret_cast<Thread*>(scheduler().slots.data()), scheduler().slots_used};
 }
 int process_id() { return scheduler().process_id; }
 
@@ -224,7 +226,10 @@ Thread& add_thread() {
   if (++state.live_count > kThreadsMax) refuse({"has more than 4096 threads"});
   Thread* const slot = std::to_address(std::ranges::find(threads(), false, &Thread::is_live));
   state.slots_used = std::max(state.slots_used, state.live_count);
-  return *new (slot) Thread{.is_live = true, .id = ++state.last_thread_id};
+  Thread& thread = *std::construct_at(slot);
+  thread.is_live = true;
+  thread.id = ++state.last_thread_id;
+  return thread;
 }
 
 void wait_for_turn(Thread& thread) {

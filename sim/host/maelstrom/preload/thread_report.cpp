@@ -40,8 +40,9 @@ void describe_futex_wait(const Thread& thread, Report& report) {
   const void* const futex = thread.wait.futex;
   const auto joined = std::ranges::find_if(
       threads(), [&](const Thread& other) { return other.is_live && other.exit_futex == futex; });
-  if (joined != threads().end())
+  if (joined != threads().end()) {
     return report.add("waits for thread %d to exit", number_of(*joined));
+  }
   const auto first_waiter = std::ranges::find_if(
       threads(), [&](const Thread& other) { return other.wait.futex == futex; });
   if (&*first_waiter != &thread) {

@@ -29,8 +29,8 @@ Time nanoseconds_of(const timespec& time) { return time.tv_sec * kSecond + time.
 timespec timespec_of(Time time) { return {time / kSecond, time % kSecond}; }
 
 long sleep_until(Time deadline, timespec* remaining) {
-  if (wait_for({.kind = Wait::Kind::sleep, .deadline = deadline}) != WaitResult::interrupted)
-    return 0;
+  const WaitResult result = wait_for({.kind = Wait::Kind::sleep, .deadline = deadline});
+  if (result != WaitResult::interrupted) return 0;
   if (remaining != nullptr) *remaining = timespec_of(std::max<Time>(0, deadline - current_time()));
   return -EINTR;
 }
