@@ -114,7 +114,9 @@ extern "C" {
 int clock_gettime(clockid_t clock, timespec* time) noexcept {
   return static_cast<int>(call_directly(SYS_clock_gettime, clock, time));
 }
-int gettimeofday(timeval* time, void* zone) noexcept {
+// It has another name here, because the type of `zone` depends on the version of glibc.
+int snowflk_get_time_of_day(timeval* time, void* zone) asm("gettimeofday");
+int snowflk_get_time_of_day(timeval* time, void* zone) {
   return static_cast<int>(call_directly(SYS_gettimeofday, time, zone));
 }
 time_t time(time_t* seconds) noexcept { return call_directly(SYS_time, seconds); }
