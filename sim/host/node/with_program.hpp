@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
+#include "sim/host/base/output.hpp"
 #include "sim/host/base/target.hpp"
 
 namespace snowflk::host {

@@ -55,7 +55,7 @@ void UserNode::on_frame(const InMemoryStep& step, const node::FrameReceived& inp
   }
   call(step, {.kind = UserCall::Kind::message,
               .number = input.from.value,
-              .name = std::string{message->name},
+              .name = user_code_->messages.at(message->place),
               .bytes = std::string{message->bytes}});
   after_callbacks(step, input.from);
 }

@@ -1,7 +1,6 @@
 #include "tools/cli/base/help.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <memory>
 #include <sstream>
 #include <string_view>
@@ -12,7 +11,6 @@
 #include <fmt/ranges.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/os/linux.hpp"
 #include "sim/scenario/syntax/form.hpp"
 #include "tools/cli/base/help_table.hpp"
 
@@ -105,14 +103,7 @@ void add_command_help_details(const Target& target, CLI::App& command) {
   std::string footer = wrapped_help(command.get_footer());
   if (!footer.empty()) footer += "\n\n";
   if (words.empty()) {
-    std::error_code ignored;
-    const std::filesystem::path manual =
-        std::filesystem::read_symlink(os::kOwnExecutablePath, ignored).parent_path().parent_path() /
-        "share/doc/snowflk";
-    footer +=
-        fmt::format("Pages such as docs/test/SWARM.md are in {}.\n\n",
-                    exists(manual / "docs", ignored) ? manual.string()
-                                                     : "share/doc/snowflk of an installation");
+    footer += "Pages such as docs/test/SWARM.md are in share/doc/snowflk of an installation.\n\n";
   }
   command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
 }
