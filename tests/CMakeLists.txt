@@ -5,13 +5,14 @@
 include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_catch()
 snowflk_need_rapidcheck()
+find_package(Threads REQUIRED)  # Before glibc 2.34, threads are a separate library.
 
 add_compile_options(${SNOWFLK_TEST_OPTIONS})
 
 # All programs share these precompiled headers: reading Catch2's alone takes seconds.
 add_library(snowflk_test_main OBJECT main.cpp support/allocations.cpp)
 target_link_libraries(snowflk_test_main
-  PUBLIC snowflk_core_options snowflk_warnings snowflk::dep::catch_main)
+  PUBLIC snowflk_core_options snowflk_warnings snowflk::dep::catch_main Threads::Threads)
 snowflk_precompile(snowflk_test_main catch.hpp)
 
 # RapidCheck inside Catch2 (tests/support/property.hpp).
