@@ -29,7 +29,7 @@ OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
 std::string describe_message_body(std::string_view name, std::string_view bytes);
 
 /// Starts the --node program and runs `action` against it. The minimal snowflk_runner executable
-/// links a stub instead, which rejects --node.
+/// has its own definition, which rejects --node.
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action);
 
 }  // namespace snowflk::host
