@@ -31,12 +31,14 @@ grep -roP --include='*.md' '\]\(\K[\w./-]+(?=[)#])' usr/share/doc/snowflk |
   while IFS=: read -r page link; do [ -e "${page%/*}/$link" ] || echo "$page: $link"; done |
   diff /dev/null -
 export HOME=$work PATH=$work/usr/bin:$PATH
+[[ $(snowflk --help) = *"are in $work/usr/share/doc/snowflk."* ]]
 
 # Each command has a man page with all words of its help, apart from the titles.
 words() { grep -oE '[[:alnum:]]+' | sort -u; }
 missing_from_pages() {  # missing_from_pages snowflk WORD...
   local help name page="$*"
   help=$("$@" --help)
+  help=${help//"$work/usr/"/}
   comm -23 <(sed '/^[A-Z].*:$/d; s/^Usage://' <<<"$help" | words) \
     <(sed -E 's/\\(f.|\(..|e)/ /g' "usr/share/man/man1/${page// /-}.1" | words)
   for name in $(sed -n '/^Subcommands:/,/^$/p' <<<"$help" | grep -oP '^  \K\S+' | xargs); do

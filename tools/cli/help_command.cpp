@@ -11,6 +11,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/help.hpp"
+#include "tools/cli/base/help_layout.hpp"
 #include "tools/cli/help_topics.hpp"
 #include "tools/cli/man_page.hpp"
 

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
+#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -164,6 +165,12 @@ bool ensure_writable_directory(const std::string& directory) {
   if (!error && ::access(directory.c_str(), W_OK) != 0) error = {errno, std::generic_category()};
   if (error) print_error(fmt::format("{}: {}", directory, error.message()));
   return !error;
+}
+
+std::string installed_path(std::string_view path) {
+  std::error_code ignored;
+  const auto program = std::filesystem::read_symlink(os::kOwnExecutablePath, ignored);
+  return program.parent_path().parent_path() / path;
 }
 
 }  // namespace snowflk::host

@@ -55,4 +55,7 @@ int write_all(int descriptor, std::string_view text);
 /// Creates `directory` if needed. Prints an error and returns false if it is not writable.
 bool ensure_writable_directory(const std::string& directory);
 
+/// Resolves `path` against the folder that contains this executable's `bin`.
+std::string installed_path(std::string_view path);
+
 }  // namespace snowflk::host

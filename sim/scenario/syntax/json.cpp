@@ -60,7 +60,10 @@ class Builder {
   bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
     constexpr int kNumberOverflow = 406;  // nlohmann's exception id
     if (error.id == kNumberOverflow) return fail("the number is too large");
-    return fail(std::string{strip_error_prefix(error.what())});
+    const std::string text{strip_error_prefix(error.what())};
+    // Newer versions of the library call an input empty if it starts with a NUL byte.
+    const bool is_nul = text.starts_with("attempting to parse an empty input");
+    return fail(is_nul ? "syntax error: the file starts with a NUL byte" : text);
   }
 
   std::expected<Value, ParseError> take() {

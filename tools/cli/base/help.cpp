@@ -1,8 +1,7 @@
 #include "tools/cli/base/help.hpp"
 
 #include <algorithm>
-#include <memory>
-#include <sstream>
+#include <filesystem>
 #include <string_view>
 #include <vector>
 
@@ -10,51 +9,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/scenario/syntax/form.hpp"
+#include "tools/cli/base/help_layout.hpp"
 #include "tools/cli/base/help_table.hpp"
 
 namespace snowflk::host::cli {
 namespace {
-
-constexpr std::size_t kHelpColumns = 98;
-constexpr std::size_t kNameColumns = 30;  // CLI11 puts descriptions to the right of these
-
-/// Word-wraps `text`. The result has no trailing newline.
-std::string wrap_to_columns(const std::string& text, std::size_t columns) {
-  std::string result;
-  std::istringstream lines{text};
-  for (std::string line; std::getline(lines, line);) {
-    if (!result.empty()) result += '\n';
-    std::size_t column = 0;
-    std::istringstream words{line};
-    for (std::string word; words >> word;) {
-      const bool fits = column + 1 + word.size() <= columns;
-      if (column != 0) result += fits ? ' ' : '\n';
-      column = column != 0 && fits ? column + 1 + word.size() : word.size();
-      result += word;
-    }
-  }
-  return result;
-}
-
-/// Formats help to fit a terminal. Shows each option with its value placeholder, followed by its
-/// wrapped description and its default.
-class HelpFormatter final : public CLI::Formatter {
- public:
-  std::string make_option_opts(const CLI::Option* option) const override {
-    if (option->get_items_expected_max() == 0 || option->get_positional()) return {};
-    if (!option->get_option_text().empty()) return " " + option->get_option_text();
-    const std::string type = option->get_type_name();  // "UINT:UINT in [1 - 64]"
-    return type.starts_with("UINT") || type.starts_with("INT") ? " N" : " VALUE";
-  }
-  std::string make_option_desc(const CLI::Option* option) const override {
-    std::string text = option->get_description();
-    if (option->get_required() && !option->get_positional()) text += " (required)";
-    if (!option->get_default_str().empty()) text += " [" + option->get_default_str() + "]";
-    return wrap_to_columns(text, kHelpColumns - kNameColumns);
-  }
-};
 
 std::vector<std::string_view> subcommand_names(const CLI::App& command) {
   std::vector<std::string_view> names;
@@ -89,6 +51,12 @@ std::string exit_codes_text(const CommandHelp& help) {
   return text;
 }
 
+std::string manual_location() {
+  const std::string folder = installed_path("share/doc/snowflk");
+  std::error_code ignored;
+  return std::filesystem::exists(folder, ignored) ? folder : "share/doc/snowflk of an installation";
+}
+
 void add_command_help_details(const Target& target, CLI::App& command) {
   const std::string words = subcommand_path(command);
   for (CLI::Option* option : command.get_options()) {
@@ -103,7 +71,7 @@ void add_command_help_details(const Target& target, CLI::App& command) {
   std::string footer = wrapped_help(command.get_footer());
   if (!footer.empty()) footer += "\n\n";
   if (words.empty()) {
-    footer += "Pages such as docs/test/SWARM.md are in share/doc/snowflk of an installation.\n\n";
+    footer += fmt::format("Pages such as docs/test/SWARM.md are in {}.\n\n", manual_location());
   }
   command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
 }
@@ -160,15 +128,13 @@ std::string unknown_command_message(const CLI::App& parent, std::string_view wor
                      sim::scenario::hint(word, subcommand_names(parent)));
 }
 
-std::string wrapped_help(const std::string& text) { return wrap_to_columns(text, kHelpColumns); }
-
 std::string help_text(const CLI::App& command) {
   return command.get_formatter()->make_help(&command, full_command_name(command),
                                             CLI::AppFormatMode::Normal);
 }
 
 void add_help_details(const Target& target, CLI::App& root) {
-  const auto formatter = std::make_shared<HelpFormatter>();
+  const auto formatter = make_help_formatter();
   for (std::vector<CLI::App*> commands_to_visit{&root}; !commands_to_visit.empty();) {
     CLI::App& command = *commands_to_visit.back();
     commands_to_visit.pop_back();

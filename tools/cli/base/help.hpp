@@ -20,8 +20,6 @@ std::string full_command_name(const CLI::App& command);
 /// help.
 void add_help_details(const Target& target, CLI::App& root);
 
-/// Breaks the lines of `text` at the width of the help.
-std::string wrapped_help(const std::string& text);
 std::string help_text(const CLI::App& command);
 /// Prints the help of `command` on standard output. Returns `verdict`, unless printing fails.
 Exit print_help(const CLI::App& command, Exit verdict);

@@ -224,7 +224,10 @@ void add_sim_check(CLI::App& sim, Action& action) {
       ->needs(history_format);
   check.add_option("--page", arguments->page,
                    "Write an HTML report of the history to this file; see docs/try/PAGE.md");
-  check.add_option("--initial", arguments->initial, "The initial value of every key [none]");
+  // With a plain add_option(), newer versions of CLI11 treat an empty value as no option.
+  check.add_option_function<std::string>(
+      "--initial", [arguments](const std::string& value) { arguments->initial = value; },
+      "The initial value of every key [none]");
   check.add_option("--steps", arguments->limits.steps_max,
                    "Give up after this many steps of the search, with exit code 8");
   set_action(check, action, [arguments](const Target&) {

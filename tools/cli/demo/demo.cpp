@@ -361,8 +361,9 @@ void add_demo(CLI::App& root, Action& action) {
       "--keep", options->keep,
       "Keep data, logs and journals (for sim replay); reuse --dir to restart the same cluster");
   command.add_flag("--tls", options->tls, "Create certificates, and use TLS for clients and peers");
-  auto* chaos = command.add_option(
-      "--chaos", options->chaos,
+  // With a plain add_option(), newer versions of CLI11 treat an empty value as no option.
+  auto* chaos = command.add_option_function<std::string>(
+      "--chaos", [options](const std::string& seed) { options->chaos = seed; },
       "Kill, pause and partition nodes using this random seed, and check linearizability");
   command.add_option("--for", options->duration, "With --chaos: how long to inject faults [30s]")
       ->needs(chaos);

@@ -1,14 +1,11 @@
 #include "tools/cli/gallery/playground_file.hpp"
 
-#include <filesystem>
-
 #include <fmt/format.h>
 
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/viewer_page.hpp"
-#include "sim/host/os/linux.hpp"
 
 namespace snowflk::host::cli {
 
@@ -18,15 +15,12 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
     return std::unexpected{fmt::format(
         "the playground runs the key-value store, and this program replicates {}", target.name())};
   }
-  std::error_code ignored;
-  const auto program = std::filesystem::read_symlink(os::kOwnExecutablePath, ignored);
-  const std::string path = program.parent_path().parent_path() / "share/snowflk" / kPlaygroundFile;
+  const std::string path = installed_path(fmt::format("share/snowflk/{}", kPlaygroundFile));
   auto page = read_file(path);
   if (!page || !page->contains(kRunPlaceholder)) {
     return std::unexpected{fmt::format(
         "the playground is not installed. The tarball, the wheel and the .deb of a release have "
-        "it. "
-        "To build it, run this in the sources, on Debian or Ubuntu: tools/playground {}",
+        "it. To build it, run this in the sources, on Debian or Ubuntu: tools/playground {}",
         path)};
   }
   if (!page->contains(fmt::format("<!--build {}-->", build_id()))) {
