@@ -36,7 +36,12 @@ done
 echo secret | "$snowflk" password admin >users.txt
 "$snowflk" certs certs --cluster-id 1 --node 1 >/dev/null
 echo 'This is no library.' | tee libssl.so.3 >libcrypto.so.3
-without_openssl() { LD_LIBRARY_PATH=$work timeout 60 "$snowflk" "$@"; }
+# conda's compiler adds an RPATH, which would take precedence over LD_LIBRARY_PATH.
+loader=$(readelf --program-headers "$snowflk" | sed -n 's/.*interpreter: \(.*\)]/\1/p')
+rpath=$(readelf --dynamic "$snowflk" | sed -n 's/.*(R.*PATH).*\[\(.*\)]/\1/p')
+without_openssl() {
+  timeout 60 "$loader" --inhibit-rpath '' --library-path "$work:$rpath" "$snowflk" "$@"
+}
 refuses() {
   local code=0
   without_openssl "$@" <<<secret 2>said || code=$?
