@@ -4,6 +4,7 @@ package raft
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"sync"
 	"time"
@@ -70,6 +71,7 @@ func (raft *Raft) Fetch(_ *struct{}, log *Log) {
 }
 
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, apply chan ApplyMsg) *Raft {
+	fmt.Println("debugging output does not disturb the messages")
 	raft := &Raft{me: me, persister: persister}
 	labgob.NewDecoder(bytes.NewBuffer(persister.ReadRaftState())).Decode(&raft.log)
 	go func(applied int) {

@@ -6,7 +6,6 @@ package harness
 import (
 	"bufio"
 	"encoding/json"
-	"fmt"
 	"log"
 	"math/rand"
 	"os"
@@ -46,6 +45,11 @@ var (
 	pendingCalls = map[int64]chan body{}
 )
 
+// Messages use standard output, so what the Raft prints goes to standard error instead.
+var output = os.Stdout
+
+func init() { os.Stdout = os.Stderr }
+
 func encode(value any) json.RawMessage {
 	text, err := json.Marshal(value)
 	if err != nil {
@@ -61,7 +65,7 @@ func decode(text []byte, value any) {
 }
 
 func sendNow(destination string, content body) {
-	fmt.Printf("%s\n", encode(message{self, destination, content}))
+	output.Write(append(encode(message{self, destination, content}), '\n'))
 }
 
 func send(destination string, content body) {
