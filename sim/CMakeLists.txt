@@ -21,9 +21,10 @@ elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
   set(cold_with_sanitizers COLD)
 endif()
 
-# snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
+# snowflk_sim_run has what `sim run` needs. That is all but the searches, --maelstrom, and what
+# reads past runs.
 snowflk_take(other_sources sim_sources hunt play search timeline base/text/exact_json.cpp
-  chain/read history/read page/history scenario/file/schema swarm/chosen)
+  chain/read history/read page/history scenario/file/schema swarm/chosen systems/maelstrom)
 add_library(snowflk_sim_run OBJECT ${sim_sources} ${worker_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
 foreach(target snowflk_sim snowflk_sim_run)
@@ -41,5 +42,5 @@ snowflk_join(snowflk_sim_run checks check history scenario systems/raft systems/
 snowflk_join(snowflk_sim_run world EXCEPT ${cold} world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
 snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history base)
-snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt)
+snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt systems/maelstrom)
 snowflk_join(snowflk_sim readers COLD)

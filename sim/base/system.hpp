@@ -78,6 +78,9 @@ struct SearchTuning {
   bool shrinks_timers = true;       // The shrinker tries to remove timers, even for safety bugs.
   bool shrinks_by_random_edits = false;
   bool records_final_reads = true;
+  /// Each new worker takes seconds to load the program, and a run takes a good part of a second.
+  /// So searches start few workers, and the shrinker skips the passes that need the most runs.
+  bool has_expensive_runs = false;
 };
 
 class System : public ScriptRules {
@@ -133,6 +136,8 @@ class System : public ScriptRules {
   virtual void use_process_per_start(const WorldOptions& /*options*/, bool /*enabled*/) const {}
   /// Whether all monotonic clocks start at 0, so that nodes can derive a wall clock from theirs.
   [[nodiscard]] virtual bool starts_clocks_at_zero() const { return false; }
+  /// Whether requests and replies are delayed like the messages between nodes.
+  [[nodiscard]] virtual bool has_client_latency() const { return true; }
   /// Whether nodes have connections to each other, besides datagrams.
   [[nodiscard]] virtual bool uses_peer_connections() const { return false; }
   [[nodiscard]] virtual CommandMix commands(const WorldOptions& options) const = 0;
@@ -217,6 +222,8 @@ class System : public ScriptRules {
   [[nodiscard]] virtual std::string nondeterminism_hint() const { return {}; }
   /// Why `sim bisect` may miss a difference; empty if it is reliable.
   [[nodiscard]] virtual std::string_view bisect_caveat() const { return {}; }
+  /// A line that says why a replay can differ although the code is the same; may be empty.
+  [[nodiscard]] virtual std::string_view replay_caveat() const { return {}; }
 };
 
 // sim/systems/registry.cpp defines the following.
@@ -226,5 +233,10 @@ const System& system_of(const AnyProtocol* user_code, Mode mode = Mode::swarm);
 
 /// An error message if the simulator cannot run `user_code`.
 std::optional<std::string> invalid(const AnyProtocol& user_code);
+
+/// Whether all keys and values that the simulator sends must be positive integers.
+inline bool uses_integers(const WorldOptions& options) {
+  return options.system->commands(options) == CommandMix::integer_registers;
+}
 
 }  // namespace snowflk::sim

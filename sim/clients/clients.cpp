@@ -51,6 +51,7 @@ Clients::Clients(const WorldOptions& world)
       network_(world.network),
       workload_(world.workload, service_->type(), world.system->commands(world), world.node),
       operations_left_(world.workload.operations) {
+  if (!world.system->has_client_latency()) network_.delay_min = network_.delay_mean = Duration{0};
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
 

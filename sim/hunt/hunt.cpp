@@ -46,10 +46,12 @@ u64 merge_states(const CoverageReport& report, const HuntOptions& options,
 void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& hunt_stats) {
   HuntPlanner planner{executor.hunt_target, options.seed, options.disabled_features};
   CoverageMap covered_states;
+  // Early rounds are short, because coverage grows quickly at first. But each starts new workers.
+  const u64 first_round =
+      system_of(executor.hunt_target.user_code).tuning().has_expensive_runs ? kRunsPerRound : 16;
   for (bool keep_searching = true; keep_searching && hunt_stats.runs < options.runs_max;) {
-    // Early rounds are short, because coverage grows quickly at first.
-    const u64 size =
-        std::min({16 + hunt_stats.runs, kRunsPerRound, options.runs_max - hunt_stats.runs});
+    const u64 size = std::min(
+        {first_round + hunt_stats.runs, kRunsPerRound, options.runs_max - hunt_stats.runs});
     std::vector<HuntPlanner::Plan> plans;
     std::vector<Recipe> recipes;
     for (u64 at = hunt_stats.runs; at < hunt_stats.runs + size; ++at) {

@@ -10,7 +10,7 @@ namespace {
 /// Passes all events on to a recorder, if there is one.
 class RecorderForwarder final : public CancellableWatcher {
  public:
-  RecorderForwarder(Recorder* recorder, SearchContext& context)
+  RecorderForwarder(scenario::Watcher* recorder, SearchContext& context)
       : CancellableWatcher(context), recorder_(recorder) {}
   void event(const World& world, const StepRecord& record) override {
     if (recorder_ != nullptr) recorder_->event(world, record);
@@ -20,7 +20,7 @@ class RecorderForwarder final : public CancellableWatcher {
   }
 
  private:
-  Recorder* recorder_;
+  scenario::Watcher* recorder_;
 };
 
 struct FatalInputReached : std::exception {};
@@ -49,7 +49,7 @@ u64 find_crashing_input_number(const scenario::Scenario& scenario, const WorldOp
 }  // namespace
 
 scenario::RunStateBase run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
-                                   Recorder* recorder, SearchContext& context) {
+                                   scenario::Watcher* recorder, SearchContext& context) {
   u64 inputs_left = context.uses_external_program
                         ? UINT64_MAX
                         : find_crashing_input_number(scenario, options, context);

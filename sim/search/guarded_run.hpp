@@ -9,6 +9,6 @@ namespace snowflk::sim::search {
 /// Runs the scenario in a child process first. If the child dies, the run in this process stops
 /// just before the fatal input. `recorder`, which may be null, still sees that input.
 scenario::RunStateBase run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
-                                   Recorder* recorder, SearchContext& context);
+                                   scenario::Watcher* recorder, SearchContext& context);
 
 }  // namespace snowflk::sim::search

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/search/causal_slice.hpp"
+#include "sim/search/fault_script.hpp"
 #include "sim/search/random_edits.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/step_helpers.hpp"
@@ -23,6 +24,9 @@ class Shrinker {
   explicit Shrinker(ShrinkState& best) : best_(best) {}
 
   ShrinkResult run() {
+    if (has_expensive_runs() && best_->scenario.manual_scheduling.empty()) {
+      return shrink_fault_script();
+    }
     if (best_.context().uses_external_program && size() > kReadableStepsMax) run_coarse_passes();
     run_passes(&Shrinker::unify_versions, &Shrinker::simplify_clients,
                &Shrinker::shorten_arguments);
@@ -59,6 +63,20 @@ class Shrinker {
  private:
   [[nodiscard]] std::size_t size() const { return best_.size(); }
   [[nodiscard]] bool is_budget_exhausted() const { return best_.is_budget_exhausted(); }
+
+  [[nodiscard]] bool has_expensive_runs() const {
+    return best_->options.system->tuning().has_expensive_runs;
+  }
+
+  ShrinkResult shrink_fault_script() {
+    best_.try_candidates("a client for each command", {with_separate_clients(*best_)});
+    run_passes(&Shrinker::drop_steps_by_kind);
+    drop_steps(size() / 8 + 1);
+    run_passes(simplify_network, shorten_waits);
+    drop_steps(1);
+    run_passes(simplify_network, shorten_waits, &Shrinker::reset_world_options);
+    return minimize_single_steps();
+  }
 
   /// Adopts `candidate` if it is set and reproduces the failure.
   bool try_adopt(const std::optional<RecordedRun>& candidate) {
@@ -206,7 +224,7 @@ class Shrinker {
   bool drop_step_pairs() {
     best_.begin("removing pairs of steps");
     constexpr std::size_t kStepsMax = 160;  // the number of pairs is quadratic in this
-    if (size() > kStepsMax) return false;
+    if (size() > kStepsMax || has_expensive_runs()) return false;
     const std::size_t before = size();
     while (!is_budget_exhausted()) {
       const u64 steps = size();
@@ -254,8 +272,13 @@ class Shrinker {
 
   void drop_nodes() {
     best_.begin("fewer nodes");
-    while (best_->scenario.nodes > 1) {
-      if (!best_.try_candidates("fewer nodes", smaller_clusters(*best_))) break;
+    // Outside the sizes that a system is tested with by default, it may fail for another reason.
+    Scope scope;
+    best_->options.system->complete_scope(scope);
+    while (best_->scenario.nodes > scope.nodes_min) {
+      std::vector<RecordedRun> candidates = smaller_clusters(*best_);
+      std::erase_if(candidates, [&](auto& run) { return run.scenario.nodes < scope.nodes_min; });
+      if (!best_.try_candidates("fewer nodes", candidates)) break;
     }
   }
 

@@ -1,6 +1,5 @@
 // Selects the system under test: the user's Raft or store if one was supplied, otherwise the
 // built-in system for the mode (sim/base/modes.hpp).
-#include "sim/systems/maelstrom/maelstrom_system.hpp"
 #include "sim/systems/user_raft/user_raft_system.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 #include "snowflk/protocol.hpp"
@@ -9,7 +8,7 @@ namespace snowflk::sim {
 namespace {
 
 const UserSystem& user_system_of(const AnyProtocol& code) {
-  if (code.maelstrom_faults != nullptr) return maelstrom_system();
+  if (code.system != nullptr) return *code.system;
   return code.store != nullptr ? user_store_system() : user_raft_system();
 }
 

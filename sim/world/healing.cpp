@@ -123,7 +123,9 @@ void redirect_clients(World& world) {
 
 void minimize_latency(World& world) {
   world.links().minimize_latency();
-  world.clients().set_network(world.links().network().options());
+  if (world.system().has_client_latency()) {
+    world.clients().set_network(world.links().network().options());
+  }
   for (Host& host : world.supervisor().hosts()) {
     DiskOptions disk = host.disk.options();
     disk.write_mean = disk.sync_mean = disk.read_mean = Duration{0};

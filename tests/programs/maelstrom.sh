@@ -32,8 +32,9 @@ finds() {  # finds EXIT TEXT OPTION...: a hunt fails, and its shrunk scenario fa
   says "$2"
 }
 needs_its_faults() {  # A reply before the write is durable; the saved failure needs its --faults.
-  exits 5 snowflk sim swarm --seeds 7..7 --maelstrom 'python3 odd.py early_disk' --faults restarts
-  exits 1 snowflk sim replay snowflk-swarm-seed7.trace --maelstrom 'python3 odd.py disk'
+  exits 5 snowflk sim swarm --seeds 1..40 --maelstrom 'python3 odd.py early_disk' --faults restarts
+  local traces=(./*.trace)
+  exits 1 snowflk sim replay "${traces[0]}" --maelstrom 'python3 odd.py disk'
   says 'add --faults restarts'
 }
 carries_any_message() {
@@ -41,6 +42,34 @@ carries_any_message() {
   says 'prints: <b>got</b> cas'
   says a__b____
   says 'answers request 11 with "text"'
+}
+shrinks_to_its_faults() {  # The heartbeats need no steps.
+  finds 5 'not linearizable' 'python3 failover.py'
+  grep -qE '"(cut|jam)":' ./*.min.json || fail "the script has no partition"
+  ! grep -E '"(deliver|wake|network)":' ./*.min.json || fail "the script is not simplified"
+  [ "$(grep -c '^    {' ./*.min.json)" -le 5 ] || fail "the script has more than five steps"
+  green snowflk sim explain ./*.min.json --maelstrom 'python3 failover.py'
+}
+replays_a_python_race() {  # A hunt needs up to a minute for it, so the requests are scripted.
+  echo '{"story": "Two CAS at once.", "script": [
+    {"propose": ["SET", "1", "1"], "to": 1}, {"run": "300ms"},
+    {"propose": ["SET", "1", "2", "IFEQ", "1"], "to": 1},
+    {"propose": ["SET", "1", "3", "IFEQ", "1"], "to": 1}, {"run": "100ms"}]}' >race.json
+  exits 5 snowflk sim run race.json --seeds 1..300 --maelstrom 'python3 threads.py race'
+  local traces=(./*.trace)
+  exits 5 snowflk sim replay "${traces[0]}" --maelstrom 'python3 threads.py race'
+}
+replays() {  # A passing run replays, unless a variable that the program reads has changed.
+  local node=(--maelstrom 'python3 odd.py variable')
+  green snowflk sim run values.json --trace run.trace "${node[@]}"
+  green snowflk sim replay run.trace "${node[@]}"
+  green snowflk sim bisect run.trace "${node[@]}"
+  SETTING=1 exits 9 snowflk sim replay run.trace "${node[@]}"
+  says 'environment variables'
+}
+runs_a_campaign() {
+  exits 42 snowflk sim campaign run --seeds 1..3 --out results --maelstrom 'python3 odd.py 11'
+  says linearizability
 }
 has_no_process() { ! grep -qsa "$1" /proc/[0-9]*/cmdline; }
 leaves_no_process() {  # leaves_no_process SIGNAL
@@ -64,9 +93,14 @@ passes ./wrapper.sh --process-per-start
 passes 'python3 odd.py 13'
 
 finds 5 'not linearizable' 'maelstrom_node race'
+replays_a_python_race
+shrinks_to_its_faults
+replays
+runs_a_campaign
+green snowflk sim explore --priorities --budget-runs 5 --save none --maelstrom maelstrom_node
 finds 7 'waits for a mutex that thread 2 holds' 'maelstrom_node deadlock'
 swarm 5 1..5 'python3 odd.py 11'
-swarm 0 1..2 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
+swarm 0 1..12 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
 swarm 4 1..5 maelstrom_node --faults crashes; says 'n2: thread 1 waits for input'
 
 swarm 0 1..8 'python3 odd.py disk' --faults restarts --strict
@@ -74,7 +108,7 @@ swarm 0 1..2 'python3 odd.py disk'; says 'add --faults restarts'
 needs_its_faults
 
 carries_any_message
-reports 3 socket 'opens a socket'
+reports 3 socket 'opens a socket'; never_says 'outside the declared fault model'
 reports 3 file 'changes the file written.log'; [ ! -e written.log ]
 reports 3 child 'starts a child process'
 reports 7 spin 'runs for 1s without waiting' --node-timeout 1s
@@ -82,6 +116,9 @@ reports 7 stuck 'is deadlocked: thread 1 waits for a lock or condition'
 reports 3 alarm 'sets a timer that raises a signal'
 reports 7 abort 'was killed by SIGABRT'; says 'last words'
 reports 7 exit 'exited with code 1'; says lin-kv
+reports 7 panic 'its first panic:'
+reports 4 flood 'floods the network with gossip'
+reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
 reports 3 text 'which is not a JSON object'
 reports 3 service "uses Maelstrom's seq-kv service"
 reports 3 stranger 'a node from n1 to n3'

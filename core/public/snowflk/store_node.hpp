@@ -38,6 +38,7 @@ struct Start {
   std::uint32_t nodes = 0;  // The ids are 1 to `nodes`.
   bool restarted = false;
   std::map<std::string, std::string> stored{};  // the durable values, by name
+  Time time_scale{};  // the value of --time-scale, given or measured; 0 if there is none
 };
 
 using Fields = std::vector<std::pair<std::string, std::string>>;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/hash.hpp"
 #include "sim/base/text/exact_json.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
@@ -23,6 +24,9 @@ using program::NodeProtocolError;
 constexpr std::string_view kInitClient = "c0";
 constexpr std::string_view kWakeupTimer = "sleep";
 constexpr u64 kImmediateRepliesMax = 10'000;
+constexpr stores::Time kPollingPauseMin = std::chrono::milliseconds{16};
+constexpr u64 kTimerLatenessMaxNs = 500'000;
+constexpr i64 kPollsPerTimeout = 24;
 constexpr auto kMaelstromServices =
     std::to_array<std::string_view>({"lin-kv", "lin-tso", "lww-kv", "seq-kv"});
 
@@ -53,6 +57,8 @@ class LinKvNode final : public AnyStoreNode {
   LinKvNode(stores::Host& host, const stores::Start& start)
       : id_(start.id),
         nodes_(start.nodes),
+        polling_pause_(std::max(kPollingPauseMin, start.time_scale / kPollsPerTimeout)),
+        timer_seed_(host.random(UINT64_MAX)),
         disk_(start),
         process_({.node = start.id,
                   .is_restart = start.restarted,
@@ -88,7 +94,8 @@ class LinKvNode final : public AnyStoreNode {
       run(host);
     } catch (sim::NodeFailure& failure) {
       if (is_first_of_its_kind && failure.violation.sentence.starts_with("exited")) {
-        failure.violation.sentence += fmt::format(" (note that {})", kOnlyLinKv);
+        failure.violation.sentence +=
+            fmt::format(" (if it does not know this request: {})", kOnlyLinKv);
       }
       throw;
     }
@@ -144,15 +151,18 @@ class LinKvNode final : public AnyStoreNode {
       deadline =
           process_.step({.kind = is_initialized_ ? StepKind::run : StepKind::run_without_delays,
                          .now_ns = host.now().count(),
-                         .seed = host.random(UINT64_MAX)},
+                         .seed = host.random(UINT64_MAX),
+                         .polling_pause_ns = polling_pause_.count()},
                         std::exchange(input_, {}));
       report_protocol_errors([&] {
         route_output(host);
         if (++steps > kImmediateRepliesMax) throw NodeProtocolError{"reads its disk endlessly"};
       });
     } while (!input_.empty());
-    if (deadline == snowflk::maelstrom::kNoDeadline) return host.cancel_timer(kWakeupTimer);
-    host.set_timer(kWakeupTimer, stores::Time{deadline} - host.now());
+    if (deadline > snowflk::maelstrom::kNoDeadline / 2) return host.cancel_timer(kWakeupTimer);
+    // With exact timers, nodes that use the same timeouts would stay in lockstep forever.
+    const u64 lateness = mix64(timer_seed_ + static_cast<u64>(deadline)) % kTimerLatenessMaxNs;
+    host.set_timer(kWakeupTimer, stores::Time{deadline} - host.now() + stores::Time{lateness});
   }
 
   void route_output(stores::Host& host) {
@@ -224,6 +234,8 @@ class LinKvNode final : public AnyStoreNode {
 
   u32 id_;
   u32 nodes_;
+  stores::Time polling_pause_;
+  u64 timer_seed_;
   bool is_initialized_ = false;
   u64 messages_received_ = 0;
   std::string input_;                            // the lines for the next step

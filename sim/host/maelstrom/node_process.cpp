@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
@@ -101,8 +102,28 @@ int NodeProcess::end() {
   return program::exit_code_of_status(std::atoi(status.c_str()));
 }
 
+// One thread's panic often ends a process only later, such as through a poisoned mutex.
+void NodeProcess::remember_first_panic() {
+  constexpr std::size_t kLinesKept = 2;
+  constexpr std::size_t kBytesMax = 300;
+  if (!first_panic_.empty()) return;
+  for (const std::string_view words : {"panicked at", "panic: ", "terminated with exception"}) {
+    const std::size_t at = error_output_.find(words);
+    if (at == std::string::npos) continue;
+    auto lines = sim::printable_lines(std::string_view{error_output_}.substr(at, kBytesMax));
+    lines.resize(std::min(lines.size(), kLinesKept));
+    first_panic_ = fmt::format("{}", fmt::join(lines, "\n  "));
+    return;
+  }
+}
+
 void NodeProcess::fail(sim::Violation violation) {
   end();
+  remember_first_panic();
+  const std::string first_line = first_panic_.substr(0, first_panic_.find('\n'));
+  if (!sim::format_stderr_tail(error_output_).contains(first_line)) {
+    violation.details = fmt::format("its first panic:\n  {}\n", first_panic_);
+  }
   throw sim::NodeFailure{std::move(violation), error_output_};
 }
 
@@ -165,6 +186,7 @@ std::string NodeProcess::exchange(StepHeader header, std::string_view input) {
 
 i64 NodeProcess::step(StepHeader header, std::string_view input) {
   const std::string payload = exchange(header, input);
+  remember_first_panic();
   i64 deadline = 0;
   std::memcpy(&deadline, payload.data(), std::min(payload.size(), sizeof deadline));
   return deadline;

@@ -36,6 +36,7 @@ class NodeProcess {
   std::optional<std::string> take_records();
   /// Returns the exit code.
   int end();
+  void remember_first_panic();
   [[noreturn]] void fail(sim::Violation violation);
 
   std::shared_ptr<Launcher> launcher_;
@@ -45,6 +46,7 @@ class NodeProcess {
   std::string received_;
   std::string output_;
   std::string error_output_;
+  std::string first_panic_;
 };
 
 }  // namespace snowflk::host::maelstrom

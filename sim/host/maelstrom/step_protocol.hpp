@@ -29,6 +29,7 @@ struct StepHeader {
   std::uint32_t size = 0;
   std::int64_t now_ns = 0;  // the node's clock, which is 0 when the run begins
   std::uint64_t seed = 0;
+  std::int64_t polling_pause_ns = 0;  // the longest pause for a loop that polls without sleeping
 };
 
 enum class RecordKind : std::uint32_t {

@@ -10,7 +10,9 @@ const { Worker, isMainThread, parentPort, workerData } = require('node:worker_th
 
 const Step = { describeThreads: 2, stop: 3 };
 const Record = { output: 0, errorOutput: 1, idle: 2, threads: 3, failed: 4, unsupported: 5 };
+const Subscription = { clock: 0, read: 1 };
 const Errno = { again: 6, badFile: 8, noEntry: 44, notImplemented: 52 };
+const STEP_HEADER_BYTES = 32;
 const NO_DEADLINE = 2n ** 63n - 1n;
 const MILLISECOND = 1_000_000n;
 // The origins are those of the preloaded library.
@@ -38,10 +40,13 @@ class NodeEnd {
 /** A node's pipes, clock and standard input. */
 class Link {
   now = 0n;
-  seed = 0n;
   input = Buffer.alloc(0);
-  /** @type {Buffer[]} */
-  records = [];
+  header = Buffer.alloc(STEP_HEADER_BYTES);
+  headerView = new DataView(this.header.buffer);
+  unsent = Buffer.alloc(64 << 10);
+  unsentSize = 0;
+  deadline = new BigInt64Array(1);
+  deadlineBytes = new Uint8Array(this.deadline.buffer);
 
   /** @param {number} stepFile @param {number} recordFile */
   constructor(stepFile, recordFile) {
@@ -49,11 +54,10 @@ class Link {
     this.recordFile = recordFile;
   }
 
-  /** @param {number} size */
-  read(size) {
-    const bytes = Buffer.allocUnsafe(size);
-    for (let done = 0; done < size;) {
-      const count = fs.readSync(this.stepFile, bytes, done, size - done, null);
+  /** Fills and returns `bytes`. @param {Buffer} bytes */
+  read(bytes) {
+    for (let done = 0; done < bytes.length;) {
+      const count = fs.readSync(this.stepFile, bytes, done, bytes.length - done, null);
       if (count === 0) throw new NodeEnd();
       done += count;
     }
@@ -62,38 +66,46 @@ class Link {
 
   /** @param {number} kind @param {Uint8Array} payload */
   record(kind, payload) {
-    const record = Buffer.allocUnsafe(8 + payload.length);
-    record.writeUInt32LE(kind, 0);
-    record.writeUInt32LE(payload.length, 4);
-    record.set(payload, 8);
-    if (this.records.push(record) >= 1000) this.flush();
+    const size = 8 + payload.length;
+    if (this.unsentSize + size > this.unsent.length) this.flush();
+    if (size > this.unsent.length) this.unsent = Buffer.alloc(size);
+    this.unsent.writeUInt32LE(kind, this.unsentSize);
+    this.unsent.writeUInt32LE(payload.length, this.unsentSize + 4);
+    this.unsent.set(payload, this.unsentSize + 8);
+    this.unsentSize += size;
   }
 
   flush() {
-    const bytes = Buffer.concat(this.records.splice(0));
-    for (let done = 0; done < bytes.length;) done += fs.writeSync(this.recordFile, bytes, done);
+    for (let done = 0; done < this.unsentSize;) {
+      done += fs.writeSync(this.recordFile, this.unsent, done, this.unsentSize - done);
+    }
+    this.unsentSize = 0;
   }
 
   receiveStep() {
-    let header = this.read(24);
-    while (header.readUInt32LE(0) === Step.describeThreads) {
+    while (this.read(this.header)[0] === Step.describeThreads) {
       this.record(Record.threads, Buffer.alloc(0));
       this.flush();
-      header = this.read(24);
     }
-    if (header.readUInt32LE(0) === Step.stop) throw new NodeEnd();
-    const size = header.readUInt32LE(4);
-    if (size !== 0) this.input = Buffer.concat([this.input, this.read(size)]);
-    const now = header.readBigInt64LE(8);
+    if (this.header[0] === Step.stop) throw new NodeEnd();
+    const size = this.headerView.getUint32(4, true);
+    if (size !== 0) this.input = Buffer.concat([this.input, this.read(Buffer.allocUnsafe(size))]);
+    const now = this.headerView.getBigInt64(8, true);
     if (now > this.now) this.now = now;
-    this.seed = header.readBigUInt64LE(16);
+  }
+
+  get seed() {
+    return this.headerView.getBigUint64(16, true);
+  }
+
+  get pollingPause() {
+    return this.headerView.getBigInt64(24, true);
   }
 
   /** Ends the step, and waits for the next one. @param {bigint} deadline */
   idle(deadline) {
-    const payload = Buffer.allocUnsafe(8);
-    payload.writeBigInt64LE(deadline < NO_DEADLINE ? deadline : NO_DEADLINE);
-    this.record(Record.idle, payload);
+    this.deadline[0] = deadline < NO_DEADLINE ? deadline : NO_DEADLINE;
+    this.record(Record.idle, this.deadlineBytes);
     this.flush();
     this.receiveStep();
   }
@@ -104,6 +116,7 @@ class Wasi {
   /** @type {WebAssembly.Memory | undefined} */
   memory;
   bytes = Buffer.alloc(0);
+  dataView = new DataView(this.bytes.buffer);
   polls = 0;
   pausesWithInput = 0;
 
@@ -112,6 +125,8 @@ class Wasi {
     this.program = program;
     this.link = link;
     this.randomState = link.seed;
+    // The clocks differ between nodes, for programs that seed with the time.
+    this.wallClockOrigin = WALL_CLOCK_ORIGIN + (link.seed % MILLISECOND);
     // Go parks only the reading goroutine if standard input does not block.
     const isGo = WebAssembly.Module.customSections(program.module, 'go:buildid').length !== 0;
     this.inputFlags = isGo ? NONBLOCK : 0;
@@ -119,8 +134,16 @@ class Wasi {
 
   /** Growing the memory detaches the old buffer, which then has no length. */
   get view() {
-    if (this.bytes.length === 0 && this.memory) this.bytes = Buffer.from(this.memory.buffer);
+    if (this.bytes.length === 0 && this.memory) {
+      this.bytes = Buffer.from(this.memory.buffer);
+      this.dataView = new DataView(this.memory.buffer);
+    }
     return this.bytes;
+  }
+
+  /** For 64-bit numbers, which a Buffer handles slowly. */
+  get words() {
+    return this.view && this.dataView;
   }
 
   /** @param {number} at @param {number} value */
@@ -131,10 +154,12 @@ class Wasi {
 
   /** @param {number} vectors @param {number} count */
   buffers(vectors, count) {
-    return Array.from({ length: count }, (_, index) => {
-      const at = this.view.readUInt32LE(vectors + 8 * index);
-      return this.view.subarray(at, at + this.view.readUInt32LE(vectors + 8 * index + 4));
-    });
+    const buffers = [];
+    for (let vector = vectors; vector < vectors + 8 * count; vector += 8) {
+      const at = this.view.readUInt32LE(vector);
+      buffers.push(this.view.subarray(at, at + this.view.readUInt32LE(vector + 4)));
+    }
+    return buffers;
   }
 
   /** @param {string[]} texts @param {number} count @param {number} size */
@@ -164,15 +189,24 @@ class Wasi {
           'block or sleep',
       );
     }
-    this.link.idle(this.link.now + 10n * MILLISECOND);
+    this.link.idle(this.link.now + this.link.pollingPause);
   }
 
-  /** The deadline of the subscription at `at`, if it is for a clock. @param {number} at */
-  deadlineOf(at) {
-    if (this.view[at + 8] !== 0) return NO_DEADLINE;
+  /** @param {number} at @param {number} subscription */
+  storeEvent(at, subscription) {
+    const view = this.view;
+    // The first eight bytes identify the subscription.
+    for (let byte = 0; byte < 32; byte++) {
+      view[at + byte] = byte < 8 ? view[subscription + byte] : 0;
+    }
+    view[at + 10] = view[subscription + 8];
+  }
+
+  /** The deadline of the clock subscription at `at`. @param {number} at @param {bigint} start */
+  deadlineOf(at, start) {
     const isAbsolute = (this.view[at + 40] & 1) !== 0;
-    const origin = this.view.readUInt32LE(at + 16) === 0 ? WALL_CLOCK_ORIGIN : UPTIME_ORIGIN;
-    return this.view.readBigUInt64LE(at + 24) + (isAbsolute ? -origin : this.link.now);
+    const origin = this.view.readUInt32LE(at + 16) === 0 ? this.wallClockOrigin : UPTIME_ORIGIN;
+    return this.words.getBigUint64(at + 24, true) + (isAbsolute ? -origin : start);
   }
 
   /** @type {{[name: string]: (...values: number[]) => number}} */
@@ -192,7 +226,8 @@ class Wasi {
     clock_time_get: (clock, _precision, at) => {
       this.notePolling();
       this.link.now += 100n;
-      this.view.writeBigInt64LE(this.link.now + (clock ? UPTIME_ORIGIN : WALL_CLOCK_ORIGIN), at);
+      const origin = clock ? UPTIME_ORIGIN : this.wallClockOrigin;
+      this.words.setBigInt64(at, origin + this.link.now, true);
       return 0;
     },
     random_get: (at, size) => {
@@ -241,22 +276,23 @@ class Wasi {
     },
     poll_oneoff: (subscriptions, events, count, done) => {
       this.notePolling();
-      const wishes = Array.from({ length: count }, (_, index) => subscriptions + 48 * index);
-      const deadlines = wishes.map((at) => this.deadlineOf(at));
-      /** @type {(at: number, index: number) => boolean} */
-      const isReady = (at, index) =>
-        [deadlines[index] <= this.link.now, this.link.input.length !== 0, true][this.view[at + 8]];
-      while (!wishes.some(isReady)) {
+      const start = this.link.now;
+      for (;;) {
+        let readyCount = 0;
+        let earliest = NO_DEADLINE;
+        for (let at = subscriptions; at < subscriptions + 48 * count; at += 48) {
+          const kind = this.view[at + 8];
+          if (kind === Subscription.clock) {
+            const deadline = this.deadlineOf(at, start);
+            if (deadline < earliest) earliest = deadline;
+            if (deadline > this.link.now) continue;
+          } else if (kind === Subscription.read && this.link.input.length === 0) continue;
+          this.storeEvent(events + 32 * readyCount++, at);
+        }
+        if (readyCount !== 0) return this.store(done, readyCount);
         this.polls = this.pausesWithInput = 0;
-        this.link.idle(deadlines.reduce((a, b) => (a < b ? a : b), NO_DEADLINE));
+        this.link.idle(earliest);
       }
-      const ready = wishes.filter(isReady);
-      ready.forEach((at, index) => {
-        const event = events + 32 * index;
-        this.view.fill(0, event, event + 32).copy(this.view, event, at, at + 8);
-        this.view[event + 10] = this.view[at + 8];
-      });
-      return this.store(done, ready.length);
     },
 
     fd_prestat_get: (file, at) =>

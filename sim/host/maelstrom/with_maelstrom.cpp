@@ -12,6 +12,7 @@
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/maelstrom/launchers.hpp"
 #include "sim/host/maelstrom/lin_kv_node.hpp"
+#include "sim/systems/maelstrom/maelstrom_system.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -76,7 +77,8 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
                             .command = options.command,
                             .renew = [] { maelstrom::launchers_instance()->renew(); },
                             .store = &store,
-                            .maelstrom_faults = faults_text.c_str()};
+                            .maelstrom_faults = faults_text.c_str(),
+                            .system = &sim::maelstrom_system()};
   const UserCodeGuard code{program, *std::move(words)};
   return action(code.target());
 }

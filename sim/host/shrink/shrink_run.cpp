@@ -6,6 +6,7 @@
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/shrink/explained_report.hpp"
 #include "sim/search/explain.hpp"
+#include "sim/search/fault_script.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/scenario_export.hpp"
 #include "sim/search/shrink.hpp"
@@ -122,6 +123,20 @@ ShrinkResult shrink_schedule_first(const LoadedRun& failed_run, const Failure& f
   return is_better(second.recording) ? second : first;
 }
 
+/// For programs that allow only a few hundred runs.
+ShrinkResult shrink_faults_first(const LoadedRun& failed_run, const Failure& failure,
+                                 const sim::search::ShrinkOptions& options,
+                                 SearchContext& context) {
+  const auto& scenario = failed_run.loaded.scenario;
+  const auto script = sim::search::record_fault_script(
+      scenario, sim::scenario::run_options(scenario, failed_run.seed), failure, context);
+  if (!script) return shrink_schedule_first(failed_run, failure, options, context);
+  ShrinkResult shrunk = sim::search::shrink(*script, failure, options, context);
+  shrunk.recording = sim::search::with_rounded_waits(
+      sim::search::to_scenario_file_steps(shrunk.recording, context), failure, context);
+  return shrunk;
+}
+
 /// Writes the final result. If the shutdown grace period expires first, the file keeps the last
 /// checkpoint.
 std::optional<FileError> write_final_result(ShrunkFile& file, const ShrinkResult& shrunk,
@@ -150,6 +165,8 @@ std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun&
     const RecordedRun original_run{
         .scenario = scenario, .options = sim::scenario::run_options(scenario, failed_run.seed)};
     shrunk = sim::search::shrink_script(original_run, failure, options, context);
+  } else if (scenario.system().tuning().has_expensive_runs && !scenario.recorded) {
+    shrunk = shrink_faults_first(failed_run, failure, options, context);
   } else if (context.uses_external_program && !scenario.recorded) {
     shrunk = shrink_schedule_first(failed_run, failure, options, context);
   } else {

@@ -1,5 +1,6 @@
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
 
+#include <bit>
 #include <set>
 
 #include <fmt/format.h>
@@ -7,6 +8,8 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/systems/maelstrom/maelstrom_node.hpp"
+#include "sim/systems/maelstrom/maelstrom_worlds.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 
@@ -36,6 +39,10 @@ class MaelstromSystem final : public StoreSystem {
   [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
     return invalid(fault_model_of(code));
   }
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                   NodeId id) const override {
+    return std::make_unique<MaelstromNode>(options, id);
+  }
   [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
     return std::make_unique<StoreChecks>(options, kMaelstromDiskWarnings);
   }
@@ -43,8 +50,18 @@ class MaelstromSystem final : public StoreSystem {
     return CommandMix::integer_registers;
   }
   [[nodiscard]] bool starts_clocks_at_zero() const override { return true; }
+  // Without latency, a script can repeat a run's requests at their exact times.
+  [[nodiscard]] bool has_client_latency() const override { return false; }
   [[nodiscard]] Isolation isolation(const WorldOptions& /*options*/) const override {
     return Isolation::none;  // Each node has its own process anyway.
+  }
+  // A scenario's clocks drift by default, but that needs --faults drift.
+  void restrict_options(WorldOptions& options) const override {
+    StoreSystem::restrict_options(options);
+    if (fault_model_of(options).drift_ppm == 0) options.clock.drift_ppm_max = 0;
+  }
+  [[nodiscard]] bool ignores_option(std::string_view name) const override {
+    return name == "election" || name == "heartbeat" || StoreSystem::ignores_option(name);
   }
   // Few of these programs are written for one or two nodes, and each node costs a process.
   void complete_scope(Scope& scope) const override {
@@ -53,6 +70,39 @@ class MaelstromSystem final : public StoreSystem {
     scope.nodes_max = 5;
   }
 
+  // A store's worlds get a profile half of the time. Here, seven in eight do.
+  void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
+    StoreSystem::adapt_generated_options(options, user_code);
+    Prng prng = stream_of(options.seed, 2, Stream::swarm_protocol);
+    if (prng.chance({3, 4})) apply_profile(static_cast<u32>(prng.next()), options);
+  }
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    swarm::apply_maelstrom_profile(number, options);
+  }
+  [[nodiscard]] SearchTuning tuning() const override {
+    SearchTuning tuning = StoreSystem::tuning();
+    tuning.has_expensive_runs = true;
+    tuning.shrinks_by_random_edits = false;
+    return tuning;
+  }
+
+  // The node that replies may only have forwarded the request, so guess the leader from traffic.
+  [[nodiscard]] NodeId fault_target(const World& world) const override {
+    const auto last_broadcast = [](const Host& host) {
+      return host.running ? host.node->as<MaelstromNode>().last_broadcast() : VirtualTime{};
+    };
+    const auto& hosts = world.supervisor().hosts();
+    const Host& sender = *std::ranges::max_element(hosts, {}, last_broadcast);
+    return last_broadcast(sender) == VirtualTime{} ? StoreSystem::fault_target(world) : sender.id;
+  }
+  // Most partitions isolate one node. A leader that keeps a follower is just as important.
+  [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
+    if (fault.kind == FaultClass::partition && world.size() >= 5 &&
+        std::has_single_bit(fault.side)) {
+      fault.side |= 1U << (mix64(static_cast<u64>(world.now().value)) % world.size());
+    }
+    return StoreSystem::admit_fault(world, fault);
+  }
   [[nodiscard]] bool expects_crashes(const WorldOptions& options) const override {
     return fault_model_of(options).down != 0;
   }
@@ -87,12 +137,18 @@ class MaelstromSystem final : public StoreSystem {
              "the rule: A node follows Maelstrom's protocol, and does only what the simulator can "
              "control (docs/test/MAELSTROM.md).\n";
     }
+    if (violation.property == "message_storm") return violation.details;
     if (violation.property != "convergence") return StoreSystem::violation_notes(violation);
     return violation.details +
            "the rule: After the faults stop, the nodes serve the read, write and cas requests of "
            "lin-kv, the only Maelstrom workload that snowflk runs.\n";
   }
   [[nodiscard]] std::string_view bisect_caveat() const override { return {}; }
+  [[nodiscard]] std::string_view replay_caveat() const override {
+    return "note: A native program also needs the same libraries and environment variables, such "
+           "as "
+           "RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
+  }
 };
 
 }  // namespace

@@ -114,7 +114,7 @@ Finding UserInstance::execute_call(UserBinding& binding, const InMemoryStep& ste
   call.answer = host_.answer();
   call.deadline = host_.state().deadline;
   host_.attach_step(nullptr);
-  if (finding) finding->details = format_stderr_tail(printed);
+  if (finding) finding->details += format_stderr_tail(printed);
   if (finding) return finding;
   return inspect_server([&](const AnyServer& server) {
     binding.read_status(server, call);

@@ -30,6 +30,8 @@ class UserNode : public InMemoryNode, protected UserBinding {
   [[nodiscard]] std::optional<std::string> describe_message(Bytes frame) const override;
 
  protected:
+  /// What the node wrote to standard error in its last step.
+  [[nodiscard]] const std::string& captured_output() const { return captured_output_; }
   void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
   void on_frame(const InMemoryStep& step, const node::FrameReceived& input) override;
   void on_deadline(const InMemoryStep& step) override;

@@ -58,9 +58,4 @@ class UserSystem : public InMemorySystem {
   [[nodiscard]] virtual Duration default_recovery_time() const = 0;
 };
 
-/// Whether all keys and values that the simulator sends must be positive integers.
-inline bool uses_integers(const WorldOptions& options) {
-  return options.system->commands(options) == CommandMix::integer_registers;
-}
-
 }  // namespace snowflk::sim

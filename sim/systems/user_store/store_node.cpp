@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 
 std::unique_ptr<AnyServer> StoreNode::start_server(UserHost& host) {
-  return std::make_unique<StoreServer>(host, observed_state_, *code().store);
+  return std::make_unique<StoreServer>(host, observed_state_, *code().store, time_scale_);
 }
 
 void StoreNode::submit(AnyServer& server, UserHost& /*host*/, const UserCall& user_call) {

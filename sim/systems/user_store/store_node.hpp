@@ -7,9 +7,10 @@
 
 namespace snowflk::sim {
 
-class StoreNode final : public UserNode {
+class StoreNode : public UserNode {
  public:
-  using UserNode::UserNode;
+  StoreNode(const WorldOptions& world, NodeId id)
+      : UserNode(world, id), time_scale_(world.scope.time_scale) {}
   [[nodiscard]] const StoreObservedState& observed() const { return observed_state_; }
 
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
@@ -47,6 +48,7 @@ class StoreNode final : public UserNode {
   Finding replay_without_side_effects(const std::function<Finding()>& replay_calls) override;
 
  private:
+  Duration time_scale_;
   StoreObservedState observed_state_;
 };
 

@@ -42,13 +42,15 @@ std::string_view expected_result_text(stores::Operation operation, const stores:
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
-StoreServer::StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store)
+StoreServer::StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store,
+                         Duration time_scale)
     : host_(host),
       observed_state_(observed),
       node_(store.start(*this, {.id = host.settings().id,
                                 .nodes = host.settings().nodes,
                                 .restarted = observed_state_.starts > 1,
-                                .stored = host.step().storage.values()})) {
+                                .stored = host.step().storage.values(),
+                                .time_scale = stores::Time{time_scale.value}})) {
   finish_callback();
 }
 

@@ -11,7 +11,8 @@ namespace snowflk::sim {
 
 class StoreServer final : public AnyServer, private stores::Host {
  public:
-  StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store);
+  StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store,
+              Duration time_scale);
 
   void on_request(u64 id, std::string_view command);
   void on_message(protocol::Host&, u32 from, std::string_view name,

@@ -106,7 +106,7 @@ class SimNode : public DescribedNode {
   template <class T>
   [[nodiscard]] const T& as() const {
 #ifdef __cpp_rtti  // Mutants are compiled without RTTI, like the core.
-    SNOWFLK_ASSERT(typeid(*this) == typeid(T));
+    SNOWFLK_ASSERT(typeid(*this) == typeid(T) || dynamic_cast<const T*>(this) != nullptr);
 #endif
     return static_cast<const T&>(*this);
   }

@@ -64,6 +64,16 @@ func gossip(name string) {
 	}
 }
 
+// checkClocks fails the run if two nodes would get the same seed from their clocks, or wake up in
+// lockstep.
+func checkClocks(name string) {
+	start := time.Now()
+	time.Sleep(time.Millisecond)
+	for _, reading := range []any{start.UnixNano(), time.Since(start)} {
+		send(name, "snowflk", body{"type": "agree", "name": fmt.Sprint(reading), "value": name})
+	}
+}
+
 func misbehave(how string) {
 	switch how {
 	case "panic":
@@ -85,6 +95,7 @@ func handle(request message) {
 	switch {
 	case request.Body["type"] == "init":
 		reply(request, body{"type": "init_ok"})
+		checkClocks(request.Destination)
 		gossip(request.Destination)
 	case request.Body["type"] == "gossip":
 	case request.Destination != "n1":

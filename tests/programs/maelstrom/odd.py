@@ -53,6 +53,15 @@ def misbehave(message):
     elif how == "abort":
         print("last words", file=sys.stderr, flush=True)
         os.abort()
+    elif how == "panic":
+        if message["body"]["type"] == "read":
+            sys.exit("poisoned")
+        print("thread panicked at log.rs:7:\nindex out of bounds", file=sys.stderr)
+    elif how == "flood":
+        for _ in range(6000):
+            register.send(message["dest"], "n1", {"type": "gossip"})
+    elif how == "variable":
+        register.send(message["dest"], "n2", {"type": "gossip", "value": os.getenv("SETTING")})
     elif how == "exit":
         sys.exit("no handler")
     elif how == "text":

@@ -101,7 +101,7 @@ bool has_same_outcome(const Target& target, const RunIdentity& identity, TraceFo
 Exit diverged(const Target& target, const std::string& file, const RunIdentity& identity,
               const std::string& mismatch) {
   const std::string note = build_mismatch_note(target, identity);
-  std::string text = mismatch + '\n';
+  std::string text = fmt::format("{}\n{}", mismatch, target.system().replay_caveat());
   if (!note.empty()) {
     text = fmt::format(
         "{}\n{}A trace replays exactly only on the code that recorded it, so this does not show "

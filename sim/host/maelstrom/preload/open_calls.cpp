@@ -18,6 +18,8 @@ constexpr auto kHiddenPaths =
     std::to_array<std::string_view>({"/sys/", "/proc/cpuinfo", "/proc/loadavg", "/proc/meminfo",
                                      "/proc/self/cgroup", "/proc/self/stat", "/proc/self/task/",
                                      "/proc/stat", "/proc/sys/kernel/random/", "/proc/uptime"});
+/// The JVM publishes statistics here, but runs without them too.
+constexpr std::string_view kJavaStatisticsPath = "/tmp/hsperfdata_";
 constexpr auto kStandardFilePaths =
     std::to_array<std::string_view>({"/dev/fd/", "/dev/std", "/proc/self/fd/"});
 
@@ -30,7 +32,8 @@ long open_file(const SystemCall& call, const char* name, int flags) {
   const std::string_view path = name == nullptr ? "" : name;
   const auto is_prefix = [&](std::string_view prefix) { return path.starts_with(prefix); };
   note_progress();
-  if (std::ranges::any_of(kHiddenPaths, is_prefix)) return -ENOENT;
+  if (std::ranges::any_of(kHiddenPaths, is_prefix) || is_prefix(kJavaStatisticsPath))
+    return -ENOENT;
   if (std::ranges::any_of(kStandardFilePaths, is_prefix)) {
     enter_run();
   } else if ((flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0 && path != "/dev/null") {
@@ -80,8 +83,10 @@ CallResult emulate_open_call(const SystemCall& call) {
     case SYS_socket: return open_socket(call.integer(0));
     case SYS_bind:
     case SYS_connect: return connect_socket(call.pointer<sockaddr>(1));
-    case SYS_creat:
     case SYS_mkdir:
+      if (std::string_view{call.pointer<char>(0)}.starts_with(kJavaStatisticsPath)) return -EACCES;
+      [[fallthrough]];
+    case SYS_creat:
     case SYS_rename:
     case SYS_rmdir:
     case SYS_truncate:

@@ -19,7 +19,7 @@ constexpr std::size_t kThreadsMax = 4096;
 constexpr int kFirstVirtualId = 1 << 23;
 constexpr int kPollingScoreMax = 1024;
 constexpr Time kDelayMax = 50 * kMillisecond;
-constexpr Time kPollingPauseMax = 16 * kMillisecond;
+constexpr Time kOversleepMax = 16 * kMillisecond;
 
 /// SplitMix64.
 struct Random {
@@ -52,7 +52,8 @@ struct Scheduler {
   bool files_changed = false;
 
   Time now = 0;
-  Time clock_offset = 0;  // Differs between nodes, for programs that seed with the time.
+  Time clock_offset = 0;       // Differs between nodes, for programs that seed with the time.
+  Time polling_pause_max = 0;  // from the last step
   Random program_random;
   // Reseeded at each step, so that a library that takes one more lock changes only that step.
   Random choices;
@@ -60,8 +61,8 @@ struct Scheduler {
   std::uint64_t switch_odds = 0;  // One in so many switch points switches; 0: none does.
   std::array<SwitchPoints, 3> switch_points{};  // by SwitchPoint
   Time next_delay_allowed = 0;
-  const Thread* delayed_thread =
-      nullptr;  // For the rest of the step, it runs only if no other can.
+  // For the rest of the step, this thread runs only if no other can.
+  const Thread* delayed_thread = nullptr;
   // Raw storage, because an array of initialized threads would be part of the library's file.
   alignas(Thread) std::array<std::byte, kThreadsMax * sizeof(Thread)> slots{};
 };
@@ -89,6 +90,7 @@ void plan_delay() {
 void begin_step(const StepHeader& step) {
   Scheduler& state = scheduler();
   state.now = std::max(state.now, step.now_ns + state.clock_offset);
+  state.polling_pause_max = step.polling_pause_ns;
   state.choices = {step.seed};
   state.switch_odds = 4U << state.choices.below(7);
   for (SwitchPoints& points : state.switch_points) points.delayed = 0;
@@ -175,10 +177,14 @@ WaitResult block(const Wait& wait) {
 /// Adds to the polling score. Returns the length of the pause that is due, or 0.
 Time polling_pause_after(Polling call) {
   Thread& self = current_thread();
+  self.has_short_sleeps = self.has_short_sleeps || call == Polling::sleep;
   self.polling_score += static_cast<int>(call);
   if (self.polling_score < kPollingScoreMax) return 0;
   self.polling_score = kPollingScoreMax * 3 / 4;
-  self.polling_pause = std::clamp(self.polling_pause * 2, kMillisecond, kPollingPauseMax);
+  // A program may measure time by counting its sleeps, so those must not grow with the time scale.
+  const Time pause_max =
+      std::max(kOversleepMax, self.has_short_sleeps ? 0 : scheduler().polling_pause_max);
+  self.polling_pause = std::clamp(self.polling_pause * 2, kMillisecond, pause_max);
   return self.polling_pause;
 }
 

@@ -70,8 +70,8 @@ CallResult emulate_signal_call(const SystemCall& call) {
     case SYS_rt_sigaction: return set_signal_action(call);
     case SYS_rt_sigprocmask: return set_signal_mask(call);
     case SYS_sigaltstack: return set_signal_stack(call);
-    case SYS_rt_sigreturn:  // The call depends on the stack pointer, so repeat it after this
-                            // handler.
+    case SYS_rt_sigreturn:
+      // The call depends on the stack pointer, so repeat it after this handler.
       call.context->uc_mcontext.gregs[REG_RIP] = to_argument(&snowflk_return_from_signal);
       return 0;
     case SYS_kill:
