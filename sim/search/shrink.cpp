@@ -272,13 +272,8 @@ class Shrinker {
 
   void drop_nodes() {
     best_.begin("fewer nodes");
-    // Outside the sizes that a system is tested with by default, it may fail for another reason.
-    Scope scope;
-    best_->options.system->complete_scope(scope);
-    while (best_->scenario.nodes > scope.nodes_min) {
-      std::vector<RecordedRun> candidates = smaller_clusters(*best_);
-      std::erase_if(candidates, [&](auto& run) { return run.scenario.nodes < scope.nodes_min; });
-      if (!best_.try_candidates("fewer nodes", candidates)) break;
+    while (best_->scenario.nodes > 1) {
+      if (!best_.try_candidates("fewer nodes", smaller_clusters(*best_))) break;
     }
   }
 

@@ -17,14 +17,16 @@ dependencies = { serde_json = "1", tokio = { version = "1", features = ["full"] 
 END
 green cargo build --target-dir rust
 
-digest_of() {  # digest_of COMMAND JOBS
-  snowflk sim swarm --seeds 1..20 --jobs "$2" --failures none --maelstrom "$1" | grep -o 'digest=.*'
+verdicts_of() {  # verdicts_of COMMAND JOBS
+  snowflk sim swarm --seeds 1..20 --jobs "$2" --failures none --maelstrom "$1" |
+    grep '^verdict=pass .* digest='
 }
 for node in node.wasm rust/debug/node maelstrom_node 'python3 threads.py' 'python3 tasks.py' \
   'node node.mjs'; do
-  for _ in {1..5}; do digest_of "$node" 1; done >digests
-  for _ in {1..5}; do digest_of "$node" $((2 * $(nproc))) & done >>digests
+  for _ in {1..5}; do verdicts_of "$node" 1; done >digests
+  for _ in {1..5}; do verdicts_of "$node" $((2 * $(nproc))) & done >>digests
   wait
-  echo "$node: $(sort digests | uniq -c)"
-  [[ $(sort digests | uniq -c) =~ ^\ +10\ digest=[0-9a-f]+$ ]] || fail "$node does not repeat"
+  equal=$(sort digests | uniq -c | awk '$1 == 10' | wc -l)
+  echo "$node: $equal of 20 seeds have ten equal digests"
+  [ "$equal" = 20 ] || fail "$node does not repeat"
 done
