@@ -1,12 +1,15 @@
 """A node without threads. The argument selects something unusual that it does at each request."""
 import json
 import os
+import signal
 import sys
 import time
 
 import register
 
 how = sys.argv[1]
+if how == "exit":
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # This must not hide the exit code.
 
 
 def lines():
@@ -48,7 +51,6 @@ def misbehave(message):
         import threading
         threading.Event().wait()
     elif how == "alarm":
-        import signal
         signal.alarm(1)
     elif how == "abort":
         print("last words", file=sys.stderr, flush=True)

@@ -1,6 +1,7 @@
 #include "sim/host/maelstrom/preload/simulator_link.hpp"
 
 #include <fcntl.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -122,7 +123,8 @@ long start_node(char* paths) {
   *space = '\0';
   const long step_input = call_kernel(SYS_open, paths, O_RDONLY);
   const long step_output = call_kernel(SYS_open, space + 1, O_WRONLY);
-  const long process = step_input < 0 || step_output < 0 ? -1 : call_kernel(SYS_fork);
+  // Like fork(2), but without a SIGCHLD, which would run the program's handler in the launcher.
+  const long process = step_input < 0 || step_output < 0 ? -1 : call_kernel(SYS_clone, 0);
   if (process == 0) {
     become_node(step_input, step_output);
   } else {
@@ -136,7 +138,7 @@ long kill_node(long process) {
   int status = 0;
   if (process <= 0) return status;
   call_kernel(SYS_kill, process, SIGKILL);
-  call_kernel(SYS_wait4, process, &status);
+  call_kernel(SYS_wait4, process, &status, __WALL);
   return status;
 }
 
