@@ -15,14 +15,10 @@ using scenario::Verb;
 /// Adds the faults that a schedule expresses only by missing or late steps: partitions and pauses.
 class FaultRecorder final : public scenario::Watcher {
  public:
-  void narrate(const World& world, std::string_view text) override {
-    schedule_.narrate(world, text);
-    if (world.healed() && !healed_at_) healed_at_ = world.now();
-  }
-
   void event(const World& world, const StepRecord& record) override {
     schedule_.event(world, record);
-    if (world.healed()) return;
+    if (world.healed() && !healed_at_) healed_at_ = world.now();
+    if (healed_at_) return;
     record_links(world, LinkState::open, Verb::heal);
     record_links(world, LinkState::drop, Verb::cut);
     record_links(world, LinkState::jam, Verb::jam);
@@ -62,8 +58,12 @@ class FaultRecorder final : public scenario::Watcher {
     step.not_before = world.now();
     for (const NodeId from : world.nodes()) {
       for (const NodeId to : world.nodes()) {
-        if (from == to || world.links().network().link(from, to) != state) continue;
-        if (std::exchange(links_[{from, to}], state) == state) continue;
+        if (from == to) continue;
+        LinkState& recorded = links_[{from, to}];
+        LinkState next = world.links().network().link(from, to);
+        // A cut overrides a jam, so it must be healed first.
+        if (recorded == LinkState::drop && next == LinkState::jam) next = LinkState::open;
+        if (next != state || std::exchange(recorded, state) == state) continue;
         step.links.push_back(
             {.from = {.number = from.value, .name = {}}, .to = {.number = to.value, .name = {}}});
       }
@@ -89,6 +89,22 @@ std::optional<RecordedRun> record_fault_script(const scenario::Scenario& scenari
   auto script = recorder.fault_script(scenario, options);
   if (script && !run_candidate(*script, context).failure.is_same_failure(failure)) script.reset();
   return script;
+}
+
+void end_early(ShrinkState& best) {
+  if (best.failure().kind == ViolationKind::liveness) return;
+  const auto fails_before = [&](std::size_t end) {
+    RecordedRun candidate = without_steps(*best, end, best.size());
+    candidate.scenario.heal = false;
+    candidate.scenario.script.emplace_back(Verb::run).not_before =
+        best->scenario.script[end].not_before;
+    return best.try_candidates("an earlier end", {candidate});
+  };
+  if (best.size() == 0 || !fails_before(best.size() - 1)) return;
+  for (std::size_t low = 0; low + 1 < best.size();) {
+    const std::size_t middle = (low + best.size() - 1) / 2;
+    if (!fails_before(middle)) low = middle + 1;
+  }
 }
 
 void simplify_network(ShrinkState& best) {

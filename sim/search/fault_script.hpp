@@ -17,6 +17,8 @@ std::optional<RecordedRun> record_fault_script(const scenario::Scenario& scenari
                                                SearchContext& context);
 
 // Passes of the shrinker for a fault script.
+/// Drops the healing, and bisects for the earliest end. That makes all later attempts cheaper.
+void end_early(ShrinkState& best);
 /// Tries a network without faults and delays, and then one with delays only.
 void simplify_network(ShrinkState& best);
 /// Halves each wait that is longer than the nodes' timeouts, as often as possible.

@@ -69,12 +69,12 @@ class Shrinker {
   }
 
   ShrinkResult shrink_fault_script() {
-    best_.try_candidates("a client for each command", {with_separate_clients(*best_)});
-    run_passes(&Shrinker::drop_steps_by_kind);
+    run_passes(end_early, &Shrinker::drop_steps_by_kind);
     drop_steps(size() / 8 + 1);
     run_passes(simplify_network, shorten_waits);
     drop_steps(1);
-    run_passes(simplify_network, shorten_waits, &Shrinker::reset_world_options);
+    run_passes(simplify_network, shorten_waits, &Shrinker::reset_world_options,
+               &Shrinker::simplify_clients);
     return minimize_single_steps();
   }
 

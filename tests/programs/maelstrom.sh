@@ -50,6 +50,12 @@ shrinks_to_its_faults() {  # The heartbeats need no steps.
   [ "$(grep -c '^    {' ./*.min.json)" -le 5 ] || fail "the script has more than five steps"
   green snowflk sim explain ./*.min.json --maelstrom 'python3 failover.py'
 }
+scripts_faults_exactly() {  # The shrinker needs no full schedule to repeat a run.
+  local trace node=(--maelstrom 'python3 odd.py fingerprint')
+  exits 7 snowflk sim swarm --seeds "$1" "${node[@]}"
+  for trace in ./*.trace; do green snowflk sim shrink "$trace" --runs 1 "${node[@]}"; done
+  ! grep -l by_hand ./*.min.json >out || fail "these have a full schedule"
+}
 replays_a_python_race() {  # A hunt needs up to a minute for it, so the requests are scripted.
   echo '{"story": "Two CAS at once.", "script": [
     {"propose": ["SET", "1", "1"], "to": 1}, {"run": "300ms"},
@@ -95,6 +101,7 @@ passes 'python3 odd.py 13'
 finds 5 'not linearizable' 'maelstrom_node race'
 replays_a_python_race
 shrinks_to_its_faults
+scripts_faults_exactly 2..6
 replays
 runs_a_campaign
 green snowflk sim explore --priorities --budget-runs 5 --save none --maelstrom maelstrom_node
@@ -119,6 +126,8 @@ reports 7 exit 'exited with code 1'; says lin-kv
 reports 7 panic 'its first panic:'
 reports 4 flood 'floods the network with gossip'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
+reports 8 thread 'an uncaught error ended a thread' --strict
+reports 0 wordy verdict=pass --time-scale 4s
 reports 3 text 'which is not a JSON object'
 reports 3 service "uses Maelstrom's seq-kv service"
 reports 3 stranger 'a node from n1 to n3'

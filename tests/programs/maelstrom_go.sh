@@ -10,6 +10,7 @@ swarm() { exits "$1" snowflk sim swarm --seeds "$2" --failures none --maelstrom 
 swarm 0 1..3 node.wasm --twice 100% --strict --faults pauses,drift
 reports() { swarm "$1" 1 "MISTAKE=$2 node.wasm" --time-scale 150ms "${@:4}"; says "$3"; }
 reports 7 panic 'exited with code 2'
+reports 4 deadlock 'n1: 1 goroutine: sync.Mutex.Lock in main.execute (node.go:'
 reports 3 file 'changes the file written.log'
 reports 3 yield 'spins without reading its input'
 reports 7 spin 'without waiting' --node-timeout 3s

@@ -14,6 +14,7 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/os/linux.hpp"
+#include "sim/systems/maelstrom/uncaught_error.hpp"
 
 namespace snowflk::host::maelstrom {
 namespace {
@@ -104,25 +105,14 @@ int NodeProcess::end() {
 
 // One thread's panic often ends a process only later, such as through a poisoned mutex.
 void NodeProcess::remember_first_panic() {
-  constexpr std::size_t kLinesKept = 2;
-  constexpr std::size_t kBytesMax = 300;
-  if (!first_panic_.empty()) return;
-  for (const std::string_view words : {"panicked at", "panic: ", "terminated with exception"}) {
-    const std::size_t at = error_output_.find(words);
-    if (at == std::string::npos) continue;
-    auto lines = sim::printable_lines(std::string_view{error_output_}.substr(at, kBytesMax));
-    lines.resize(std::min(lines.size(), kLinesKept));
-    first_panic_ = fmt::format("{}", fmt::join(lines, "\n  "));
-    return;
-  }
+  if (first_panic_.empty()) first_panic_ = sim::find_uncaught_error(error_output_);
 }
 
 void NodeProcess::fail(sim::Violation violation) {
   end();
   remember_first_panic();
-  const std::string first_line = first_panic_.substr(0, first_panic_.find('\n'));
-  if (!sim::format_stderr_tail(error_output_).contains(first_line)) {
-    violation.details = fmt::format("its first panic:\n  {}\n", first_panic_);
+  if (!first_panic_.empty() && !sim::format_stderr_tail(error_output_).contains(first_panic_[0])) {
+    violation.details = fmt::format("its first panic:\n  {}\n", fmt::join(first_panic_, "\n  "));
   }
   throw sim::NodeFailure{std::move(violation), error_output_};
 }
@@ -152,6 +142,7 @@ std::optional<std::string> NodeProcess::take_records() {
     }
   }
   if (error_output_.size() > program::kStderrBytesMax) {
+    remember_first_panic();
     error_output_.replace(0, error_output_.size() - program::kStderrBytesMax + 3, "...");
   }
   received_.erase(0, received_.size() - rest.size());
@@ -193,7 +184,9 @@ i64 NodeProcess::step(StepHeader header, std::string_view input) {
 }
 
 std::string NodeProcess::describe_threads() {
-  return exchange({.kind = StepKind::describe_threads}, {});
+  std::string threads = exchange({.kind = StepKind::describe_threads}, {});
+  end();
+  return threads;
 }
 
 }  // namespace snowflk::host::maelstrom

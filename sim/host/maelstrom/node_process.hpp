@@ -22,6 +22,7 @@ class NodeProcess {
   [[nodiscard]] bool is_lost() const { return id_.empty() || !launcher_->lines.is_usable(); }
   /// Runs the node until all its threads wait. Returns the time of its next timer, or kNoDeadline.
   i64 step(StepHeader header, std::string_view input);
+  /// Also ends the process.
   std::string describe_threads();
 
   // Steps append to these, and the caller removes what it has used.
@@ -46,7 +47,7 @@ class NodeProcess {
   std::string received_;
   std::string output_;
   std::string error_output_;
-  std::string first_panic_;
+  std::vector<std::string> first_panic_;
 };
 
 }  // namespace snowflk::host::maelstrom

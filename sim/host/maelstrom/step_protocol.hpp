@@ -20,7 +20,7 @@ namespace snowflk::maelstrom {
 enum class StepKind : std::uint32_t {
   run,                 // The payload is appended to standard input.
   run_without_delays,  // Like `run`, but no thread is delayed. Used during initialization.
-  describe_threads,    // Asks for a `threads` record.
+  describe_threads,    // Asks for a `threads` record, which ends the node.
   stop                 // The node exits without an answer.
 };
 

@@ -83,15 +83,16 @@ class Link {
   }
 
   receiveStep() {
-    while (this.read(this.header)[0] === Step.describeThreads) {
-      this.record(Record.threads, Buffer.alloc(0));
-      this.flush();
-    }
+    this.read(this.header);
     if (this.header[0] === Step.stop) throw new NodeEnd();
     const size = this.headerView.getUint32(4, true);
     if (size !== 0) this.input = Buffer.concat([this.input, this.read(Buffer.allocUnsafe(size))]);
     const now = this.headerView.getBigInt64(8, true);
     if (now > this.now) this.now = now;
+  }
+
+  get asksForThreads() {
+    return this.header[0] === Step.describeThreads;
   }
 
   get seed() {
@@ -104,11 +105,26 @@ class Link {
 
   /** Ends the step, and waits for the next one. @param {bigint} deadline */
   idle(deadline) {
+    if (this.asksForThreads) throw new NodeEnd(Record.threads);
     this.deadline[0] = deadline < NO_DEADLINE ? deadline : NO_DEADLINE;
     this.record(Record.idle, this.deadlineBytes);
     this.flush();
     this.receiveStep();
   }
+}
+
+/** Groups goroutines by the line of the program at which they wait. @param {string} stacks */
+function summarize(stacks) {
+  const ownFrame = /^(?!(?:bufio|internal|os|runtime|sync|time)[./])(\S+)\(.*\n\t.*\/(\S+)/m;
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  for (const [, reason, stack] of stacks.matchAll(/^goroutine .*\[([^,\]]+).*\n((?:.+\n)+)/gm)) {
+    const frame = ownFrame.exec(stack);
+    if (!frame) continue;
+    const place = `${reason} in ${frame[1]} (${frame[2]})`;
+    counts.set(place, (counts.get(place) ?? 0) + 1);
+  }
+  return [...counts].map(([place, n]) => `${n} goroutine${n > 1 ? 's' : ''}: ${place}\n`).join('');
 }
 
 /** The functions of wasi_snapshot_preview1. Most parameters are addresses in its memory. */
@@ -119,6 +135,7 @@ class Wasi {
   dataView = new DataView(this.bytes.buffer);
   polls = 0;
   pausesWithInput = 0;
+  stacks = '';
 
   /** @param {Program} program @param {Link} link */
   constructor(program, link) {
@@ -216,6 +233,7 @@ class Wasi {
     environ_sizes_get: (count, size) => this.storeSizes(this.program.environment, count, size),
     environ_get: (list, at) => this.storeTexts(this.program.environment, list, at),
     proc_exit: (code) => {
+      if (this.link.asksForThreads) throw new NodeEnd(Record.threads, summarize(this.stacks));
       throw new NodeEnd(Record.failed, `exited with code ${code}`);
     },
     sched_yield: () => {
@@ -269,7 +287,8 @@ class Wasi {
       if (file !== 1 && file !== 2) return Errno.badFile;
       let size = 0;
       for (const buffer of this.buffers(vectors, count)) {
-        this.link.record(file === 1 ? Record.output : Record.errorOutput, buffer);
+        if (this.link.asksForThreads) this.stacks += buffer.toString();
+        else this.link.record(file === 1 ? Record.output : Record.errorOutput, buffer);
         size += buffer.length;
       }
       return this.store(done, size);
@@ -290,8 +309,11 @@ class Wasi {
           this.storeEvent(events + 32 * readyCount++, at);
         }
         if (readyCount !== 0) return this.store(done, readyCount);
+        if (this.link.asksForThreads) return this.store(done, 0); // Go sleeps before it prints.
         this.polls = this.pausesWithInput = 0;
         this.link.idle(earliest);
+        // Go treats this error as fatal, and prints the stacks of all goroutines.
+        if (this.link.asksForThreads) return Errno.badFile;
       }
     },
 

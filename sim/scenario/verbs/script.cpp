@@ -46,6 +46,14 @@ bool execute(RunState& run, const Step& step) {
   return row_of(step.verb).execute(run, step);
 }
 
+/// A fault script (search/fault_script.hpp) repeats its run only if no step is late.
+bool waits_after_steps(const RunState& run) {
+  const Scenario& scenario = *run.scenario;
+  const bool has_exact_times = scenario.recorded && scenario.manual_scheduling.empty() &&
+                               !run.world.system().has_client_latency();
+  return scenario.quiesces_after_steps() && !has_exact_times;
+}
+
 }  // namespace
 
 void set_manual_scheduling(RunState& run, const std::vector<std::string>& words) {
@@ -131,7 +139,7 @@ bool begin_script(RunState& run) {
   if (!run.world.system().prepare_script(run)) return false;
   if (scenario.recorded) run.controls().disable_auto_restart();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
-  return !scenario.quiesces_after_steps() || run_until_quiescent(run);
+  return !waits_after_steps(run) || run_until_quiescent(run);
 }
 
 bool execute_script_step(RunState& run, const Step& step) {
@@ -157,7 +165,7 @@ bool execute_script_step(RunState& run, const Step& step) {
   }
   if (run.step_skipped) run.skipped_step_indexes.push_back(run.steps_done - 1);
   if (!run.step_skipped && is_uncounted_fault(step.verb)) run.scripted_faults += 1;
-  return !run.scenario->quiesces_after_steps() || run_until_quiescent(run);
+  return !waits_after_steps(run) || run_until_quiescent(run);
 }
 
 bool execute_script(RunState& run) {

@@ -8,6 +8,7 @@ namespace snowflk::sim {
 
 class MaelstromNode final : public StoreNode {
  public:
+  using StoreNode::captured_output;
   using StoreNode::StoreNode;
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<MaelstromNode>(*this);

@@ -10,6 +10,7 @@
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/maelstrom/maelstrom_node.hpp"
 #include "sim/systems/maelstrom/maelstrom_worlds.hpp"
+#include "sim/systems/maelstrom/uncaught_error.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 
@@ -23,6 +24,25 @@ constexpr DiskWarnings kMaelstromDiskWarnings{
     .no_disk =
         "the nodes restart, but acknowledge writes without ever using the disk service, so they "
         "lose their state; use the service, or replace `restarts` by `crashes` in --faults"};
+
+class MaelstromChecks final : public StoreChecks {
+ public:
+  explicit MaelstromChecks(const WorldOptions& options)
+      : StoreChecks(options, kMaelstromDiskWarnings) {}
+  [[nodiscard]] std::unique_ptr<Checks> clone() const override {
+    return std::make_unique<MaelstromChecks>(*this);
+  }
+
+ protected:
+  void check_step(const World& world, const StepView& view) override {
+    StoreChecks::check_step(world, view);
+    const auto error =
+        find_uncaught_error(world.host(view.node).node->as<MaelstromNode>().captured_output());
+    if (error.empty()) return;
+    warn("uncaught_error", fmt::format("an uncaught error ended a thread or task of node {}: {}",
+                                       view.node.value, error[0]));
+  }
+};
 
 std::string describe_all_threads(const World& world) {
   std::string text;
@@ -44,7 +64,7 @@ class MaelstromSystem final : public StoreSystem {
     return std::make_unique<MaelstromNode>(options, id);
   }
   [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
-    return std::make_unique<StoreChecks>(options, kMaelstromDiskWarnings);
+    return std::make_unique<MaelstromChecks>(options);
   }
   [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
     return CommandMix::integer_registers;
@@ -52,6 +72,10 @@ class MaelstromSystem final : public StoreSystem {
   [[nodiscard]] bool starts_clocks_at_zero() const override { return true; }
   // Without latency, a script can repeat a run's requests at their exact times.
   [[nodiscard]] bool has_client_latency() const override { return false; }
+  void limit_to_fault_model(WorldOptions& options) const override {
+    StoreSystem::limit_to_fault_model(options);
+    options.faults.client_cut_every = Duration{0};  // It would delay requests.
+  }
   [[nodiscard]] Isolation isolation(const WorldOptions& /*options*/) const override {
     return Isolation::none;  // Each node has its own process anyway.
   }

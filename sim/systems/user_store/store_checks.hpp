@@ -17,7 +17,7 @@ struct DiskWarnings {
       "or lower \"down\" in \"survives\"";
 };
 
-class StoreChecks final : public Checks {
+class StoreChecks : public Checks {
  public:
   explicit StoreChecks(const WorldOptions& options, DiskWarnings warnings = {})
       : Checks(options), warnings_(warnings) {}

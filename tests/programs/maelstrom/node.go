@@ -80,6 +80,8 @@ func misbehave(how string) {
 		panic("last words")
 	case "file":
 		os.Create("written.log")
+	case "deadlock":
+		lock.Lock()
 	case "spin":
 		for {
 		}

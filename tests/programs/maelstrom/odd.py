@@ -8,6 +8,7 @@ import time
 import register
 
 how = sys.argv[1]
+history = []
 if how == "exit":
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # This must not hide the exit code.
 
@@ -59,6 +60,19 @@ def misbehave(message):
         if message["body"]["type"] == "read":
             sys.exit("poisoned")
         print("thread panicked at log.rs:7:\nindex out of bounds", file=sys.stderr)
+    elif how == "thread":
+        import threading
+        threading.Thread(target=lambda: 1 / 0).start()
+    elif how == "wordy":  # This takes many locks, which must not count as a loop that polls.
+        start = time.monotonic()
+        for _ in range(2000):
+            os.write(2, b".")
+        assert time.monotonic() - start < 0.1
+    elif how == "fingerprint":  # Fails after the healing, with a text that depends on all timing.
+        history.append(time.monotonic_ns() // 1000_000)
+        if message["dest"] == "n1" and message["body"].get("value", 0) > 1000_000:
+            letters = "".join(chr(ord(digit) + 49) for digit in str(sum(history)))
+            register.send("n1", "snowflk", {"type": "fail", "text": letters})
     elif how == "flood":
         for _ in range(6000):
             register.send(message["dest"], "n1", {"type": "gossip"})

@@ -120,7 +120,9 @@ std::vector<CommandHelp> run_command_help() {
        {{"sim hunt --runs 100 --without corpus",
          "Tries 100 new random clusters, and shrinks the first failure."},
         {"sim hunt --budget 10m --jobs all --corpus worlds",
-         "Searches on all cores, and saves the corpus for the next hunt."}},
+         "Searches on all cores, and saves the corpus for the next hunt."},
+        {"sim hunt --maelstrom ./my-raft", "Tests an unmodified Maelstrom node.",
+         RequiredTarget::store}},
        exit_codes_of_run_commands(
            "no failure was found",
            {{Exit::unfinished,

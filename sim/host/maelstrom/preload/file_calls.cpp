@@ -131,7 +131,8 @@ long write_file(const SystemCall& call) {
   const long size = for_each_buffer(call, [&](const iovec& buffer) {
     send_output(*kind, {static_cast<const char*>(buffer.iov_base), buffer.iov_len});
   });
-  maybe_switch();  // Output is no progress: a loop that polls may log and send, too.
+  current_thread().has_written = true;  // That is no progress: a polling loop may log and send.
+  maybe_switch();
   return size;
 }
 

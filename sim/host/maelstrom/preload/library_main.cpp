@@ -1,8 +1,9 @@
 // The entry points of the library: its constructor, the SIGSYS handler, and the few functions that
-// it replaces because they make no system call.
+// it replaces, mostly because they make no system call.
 #include <dlfcn.h>
 #include <semaphore.h>
 #include <sys/time.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -126,6 +127,11 @@ ssize_t getrandom(void* bytes, std::size_t size, unsigned flags) {
 }
 int timespec_get(timespec* time, int base) noexcept {
   return clock_gettime(CLOCK_REALTIME, time) == 0 ? base : 0;
+}
+
+/// Only for speed: unbuffered output makes thousands of these calls per message.
+ssize_t write(int file, const void* bytes, std::size_t size) {
+  return call_directly(SYS_write, file, bytes, size);
 }
 
 /// Replaces std::random_device::_M_getval(), which uses a processor instruction.

@@ -128,10 +128,8 @@ void idle() {
   if (deadline == kNoDeadline && !awaits_files) end_node(RecordKind::deadlock, {thread_report()});
   if (deadline != kNoDeadline) deadline -= scheduler().clock_offset;
   const auto bytes = std::bit_cast<std::array<char, sizeof deadline>>(deadline);
-  StepHeader step = finish_step(RecordKind::idle, {bytes.data(), bytes.size()});
-  while (step.kind == StepKind::describe_threads) {
-    step = finish_step(RecordKind::threads, thread_report());
-  }
+  const StepHeader step = finish_step(RecordKind::idle, {bytes.data(), bytes.size()});
+  if (step.kind == StepKind::describe_threads) end_node(RecordKind::threads, {thread_report()});
   begin_step(step);
 }
 
@@ -181,10 +179,15 @@ Time polling_pause_after(Polling call) {
   self.polling_score += static_cast<int>(call);
   if (self.polling_score < kPollingScoreMax) return 0;
   self.polling_score = kPollingScoreMax * 3 / 4;
-  // A program may measure time by counting its sleeps, so those must not grow with the time scale.
-  const Time pause_max =
-      std::max(kOversleepMax, self.has_short_sleeps ? 0 : scheduler().polling_pause_max);
-  self.polling_pause = std::clamp(self.polling_pause * 2, kMillisecond, pause_max);
+  self.polling_pause = std::clamp(self.polling_pause * 2, kMillisecond,
+                                  std::max(kOversleepMax, scheduler().polling_pause_max));
+  // A thread that writes may be working, and a program may measure time by counting its sleeps. So
+  // only a silent loop that polls files gets the longest pause.
+  const bool has_written = std::exchange(self.has_written, false);
+  if (has_written && call < Polling::files) return kMillisecond;
+  if (has_written || call != Polling::files || self.has_short_sleeps) {
+    return std::min(self.polling_pause, kOversleepMax);
+  }
   return self.polling_pause;
 }
 
@@ -277,6 +280,7 @@ WaitResult wait_for(Wait wait) {
   if (wait.kind == Wait::Kind::none) return block(wait);
   if (wait.deadline > current_time() + kMillisecond) {
     self.polling_score = 0;
+    self.polling_pause = 0;
     return block(wait);
   }
   // A loop of very short sleeps polls too. Oversleeping is allowed, and saves most of its steps.

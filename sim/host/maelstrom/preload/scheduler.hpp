@@ -46,6 +46,7 @@ struct Thread {
   // See note_polling().
   int polling_score = 0;
   bool has_short_sleeps = false;
+  bool has_written = false;  // output, since its last pause
   Time polling_pause = 0;
   Time earliest_wakeup = 0;  // If not 0, new input moves the deadline back to this time.
 };
