@@ -9,6 +9,15 @@
 #include "core/machine/reply.hpp"
 
 namespace snowflk::node {
+namespace {
+
+/// The memory charged to a read that waits for the disk. The minimum bounds their number.
+u64 bytes_charged_to(const FetchingRead& fetching) {
+  constexpr u64 kMinChargedBytes = 64 << 10;
+  return std::max(fetching.value_loader.bytes(), kMinChargedBytes);
+}
+
+}  // namespace
 
 void Reads::add(const Origin& origin, Bytes command, Instant deadline,
                 LogIndex awaited_entry_index) {
@@ -77,7 +86,10 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
                                              StepBudget& budget) {
   if (auto fetch_result = answer_after_disk_read(replica, store, out, budget)) return fetch_result;
   while (WaitingRead* read = first_ready_read(replica.applied())) {
-    if (!budget.has_budget_to_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
+    if (!budget.has_budget_to_read() ||
+        fetch_totals().charged_bytes >= store.bounds().fetched_bytes_max) {
+      break;
+    }
     if (prefetched_read_count_ == 0) prefetched_read_count_ = prefetch(replica.records());
     prefetched_read_count_ -= 1;
     value_loader_.clear();
@@ -89,6 +101,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
     value_loader_.start_reads(store, out);
     fetching_reads_.push_back(FetchingRead{
         .read = std::move(*read), .value_loader = std::exchange(value_loader_, ValueLoader{})});
+    fetch_totals().add(fetching_reads_.back());
     pop_ready_read();
   }
   return std::nullopt;
@@ -108,30 +121,41 @@ std::size_t Reads::prefetch(const bitcask::Records& records) const {
   return count;
 }
 
-/// The memory charged to reads that wait for the disk. Each counts as at least 64 KiB, which also
-/// bounds their number, because every step iterates over them.
-u64 Reads::fetched_bytes() const {
-  constexpr u64 kMinChargedBytes = 64 << 10;
-  u64 bytes = 0;
-  for (std::size_t at = 0; at < fetching_reads_.size(); ++at) {
-    bytes += std::max(fetching_reads_[at].value_loader.bytes(), kMinChargedBytes);
-  }
-  return bytes;
+void Reads::FetchTotals::add(const FetchingRead& fetching) {
+  charged_bytes += bytes_charged_to(fetching);
+  if (fetching.has_new_disk_result) reads_with_new_results += 1;
+}
+
+void Reads::FetchTotals::remove(const FetchingRead& fetching) {
+  SNOWFLK_ASSERT(charged_bytes >= bytes_charged_to(fetching));
+  charged_bytes -= bytes_charged_to(fetching);
+  if (fetching.has_new_disk_result) reads_with_new_results -= 1;
+}
+
+Reads::FetchTotals& Reads::fetch_totals() {
+  if (fetch_totals_) return *fetch_totals_;
+  FetchTotals& totals = fetch_totals_.emplace();
+  for (std::size_t at = 0; at < fetching_reads_.size(); ++at) totals.add(fetching_reads_[at]);
+  return totals;
 }
 
 std::optional<ReadAnswer> Reads::answer_after_disk_read(const machine::Replica& replica,
                                                         const bitcask::Store& store,
                                                         bitcask::Output out, StepBudget& budget) {
-  for (std::size_t at = 0; at < fetching_reads_.size(); ++at) {
+  FetchTotals& totals = fetch_totals();
+  for (std::size_t at = 0; totals.reads_with_new_results != 0; ++at) {
     FetchingRead& fetching = fetching_reads_[at];
     if (!budget.has_budget_to_read()) break;
-    if (!std::exchange(fetching.has_new_disk_result, false)) continue;
+    if (!fetching.has_new_disk_result) continue;
+    totals.remove(fetching);
+    fetching.has_new_disk_result = false;
     SNOWFLK_ASSERT(fetching.read.confirmed);
     if (fetching.failed) {
       reply_.clear();
       machine::ReplyWriter{reply_}.error(machine::ErrorKind::refused, machine::kDiskErrorText);
     } else if (!answer(fetching.read.command, replica, fetching.value_loader, budget)) {
       fetching.value_loader.start_reads(store, out);
+      totals.add(fetching);
       continue;
     }
     const Origin origin = fetching.read.origin;
@@ -172,6 +196,7 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
     if (fetch_result == bitcask::ReadStatus::failed) fetching.failed = true;
     if (fetch_result != bitcask::ReadStatus::handled ||
         !fetching.value_loader.has_multiple_reads_pending()) {
+      if (!fetching.has_new_disk_result) fetch_totals().reads_with_new_results += 1;
       fetching.has_new_disk_result = true;
     }
     return fetch_result == bitcask::ReadStatus::failed ? bitcask::ReadStatus::handled
@@ -184,15 +209,13 @@ void Reads::forget(ClientId client) {
   waiting_reads_.remove_if([&](const WaitingRead& read) { return read.origin.is_client(client); });
   fetching_reads_.remove_if(
       [&](const FetchingRead& fetching) { return fetching.read.origin.is_client(client); });
+  fetch_totals_.reset();
   if (!has_unconfirmed_reads()) is_round_in_flight_ = false;
 }
 
 Instant Reads::next_request_timeout() const {
-  Instant earliest = waiting_reads_.empty() ? kNever : waiting_reads_.front().deadline;
-  for (std::size_t at = 0; at < fetching_reads_.size(); ++at) {
-    earliest = std::min(earliest, fetching_reads_[at].read.deadline);
-  }
-  return earliest;
+  return std::min(waiting_reads_.empty() ? kNever : waiting_reads_.front().deadline,
+                  fetching_reads_.empty() ? kNever : fetching_reads_.front().read.deadline);
 }
 
 Instant Reads::deadline() const {

@@ -98,11 +98,11 @@ class Reads {
       on_expired(waiting_reads_.front().origin);
       waiting_reads_.pop_front();
     }
-    fetching_reads_.remove_if([&](const FetchingRead& fetching) {
-      if (fetching.read.deadline > now) return false;
-      on_expired(fetching.read.origin);
-      return true;
-    });
+    while (!fetching_reads_.empty() && fetching_reads_.front().read.deadline <= now) {
+      on_expired(fetching_reads_.front().read.origin);
+      fetching_reads_.pop_front();
+      fetch_totals_.reset();
+    }
     if (waiting_reads_.empty()) is_round_in_flight_ = false;
   }
   void forget(ClientId client);
@@ -111,8 +111,16 @@ class Reads {
   [[nodiscard]] Instant deadline() const;
 
  private:
+  /// Sums over `fetching_reads_`. Each disk read is a step, which must not visit all the others.
+  struct FetchTotals {
+    u64 charged_bytes = 0;
+    u64 reads_with_new_results = 0;
+    void add(const FetchingRead& fetching);
+    void remove(const FetchingRead& fetching);
+  };
+
   [[nodiscard]] bool has_unconfirmed_reads() const;
-  [[nodiscard]] u64 fetched_bytes() const;
+  FetchTotals& fetch_totals();
   [[nodiscard]] std::size_t prefetch(const bitcask::Records& records) const;
   std::optional<ReadAnswer> answer_after_disk_read(const machine::Replica& replica,
                                                    const bitcask::Store& store, bitcask::Output out,
@@ -120,8 +128,8 @@ class Reads {
   bool answer(Bytes command, const machine::Replica& replica, ValueLoader& value_loader,
               StepBudget& budget);
 
-  Ring<WaitingRead> waiting_reads_;  // in arrival order, so confirmed reads come first
-  Ring<FetchingRead> fetching_reads_;
+  Ring<WaitingRead> waiting_reads_;    // in arrival order, so confirmed reads come first
+  Ring<FetchingRead> fetching_reads_;  // in arrival order, so the first expires first
   u64 next_read_round_ = 1;
   u64 in_flight_round_ = 0;
   bool is_round_in_flight_ = false;
@@ -135,11 +143,12 @@ class Reads {
   // Scratch buffers, reused across reads.
   ValueLoader value_loader_;
   std::vector<std::byte> reply_;
-  std::size_t prefetched_read_count_ = 0;  // upcoming reads whose keys have been prefetched
+  std::size_t prefetched_read_count_ = 0;    // upcoming reads whose keys have been prefetched
+  std::optional<FetchTotals> fetch_totals_;  // If unset, fetch_totals() computes it.
   SNOWFLK_STATE(waiting_reads_, fetching_reads_, next_read_round_, in_flight_round_,
                 is_round_in_flight_, first_round_request_, last_round_request_, resend_round_at_,
                 any_read_awaits_entry_, attempts_, corrupt_record_location_,
-                SNOWFLK_NOT_STATE(value_loader_, reply_, prefetched_read_count_));
+                SNOWFLK_NOT_STATE(value_loader_, reply_, prefetched_read_count_, fetch_totals_));
 };
 
 }  // namespace snowflk::node
