@@ -53,7 +53,7 @@ END {
     key = keys[at]
     split(key, word)
     shape = substr(key, length(word[1]) + 1)
-    printf "%-38s per_s=%-7d p99_ms=%-7.2f cpu_us=%-6.1f", key, median(rate, key),
+    printf "%-48s per_s=%-7d p99_ms=%-7.2f cpu_us=%-6.1f", key, median(rate, key),
       median(p99, key), median(cpu, key)
     print_ratio("x_redis", rate, key, "redis" shape)
     print_ratio("cpu_x_redis", cpu, key, "redis" shape)

@@ -10,8 +10,9 @@
 # most. cpu_us is the leader's processor time for a command. Values have 64 bytes. There are one or
 # CLIENTS clients [50]. Every server first gets KEYS keys [100000], and each command then draws one
 # of them uniformly. ETCD is the etcd program or "none", and ETCD_LOAD is etcd_load.cc, compiled.
-# LOADS replaces the six loads, as in "set 50 1 24000,get 1 1 8000": each has a command, the
-# clients, the pipeline depth and the number of commands.
+# LOADS replaces the eight loads, as in "set 50 1 24000,get 1 1 8000": each has a command, the
+# clients, the pipeline depth and the number of commands. A command is set, get, get_after_set
+# (each round first writes half as many values) or get_1kb (all keys first get values of 1 KiB).
 set -euo pipefail
 export LC_ALL=C
 plot=$(realpath "${1:?usage: server.sh PLOT SNOWFLK [OTHER]}")
@@ -91,8 +92,8 @@ start_etcd() {
 
 # These two take SERVER COMMAND CLIENTS PIPELINE COUNT, and print the rate and the p99 in ms.
 load_redis() {
-  redis-benchmark -h "$host" -p "${port[$1]}" -t "$2" -c "$3" -P "$4" -n "$5" -r "$keys" -d 64 \
-    --csv | awk -F '"' 'NR == 2 { print $4, $14 }'
+  redis-benchmark -h "$host" -p "${port[$1]}" -t "${2%%_*}" -c "$3" -P "$4" -n "$5" -r "$keys" \
+    -d 64 --csv | awk -F '"' 'NR == 2 { print $4, $14 }'
 }
 load_etcd() {
   # etcd refuses writes once 5,000 wait to be applied.
@@ -103,9 +104,9 @@ load_etcd() {
     { echo "bench: etcd has refused writes" >&2; exit 2; }
 }
 
-fill() {  # fill SERVER: sets each key that redis-benchmark may draw
-  awk -v keys="$keys" 'BEGIN { for (key = 0; key < keys; ++key) {
-    printf "*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$64\r\n%064d\r\n", key, 0 } }' |
+fill() {  # fill SERVER BYTES: sets each key that redis-benchmark may draw
+  awk -v keys="$keys" -v value="$(printf "%0$2d" 0)" 'BEGIN { for (key = 0; key < keys; ++key) {
+    printf "*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$%d\r\n%s\r\n", key, length(value), value } }' |
     redis-cli -h "$host" -p "${port[$1]}" --pipe >/dev/null
 }
 
@@ -117,6 +118,7 @@ measure() {  # measure SERVER COMMAND CLIENTS PIPELINE COUNT
     load=load_etcd count=$((count / 8 / ($4 > 1 ? 4 : 1)))
   fi
   sleep 0.5  # The previous server may still work in the background.
+  [ "$2" != get_after_set ] || load_redis "$1" set "$3" "$4" $((count / 2)) >/dev/null
   before=$(ticks "$1")
   figures=$($load "${@:1:4}" "$count")
   echo "${*:1:4} $figures $((($(ticks "$1") - before) * 10 ** 9 / $(getconf CLK_TCK) / count))"
@@ -128,14 +130,18 @@ for nodes in 1 3; do
   [ -z "$other" ] || start_snowflk other_$nodes "$other" $nodes
 done
 for server in "${servers[@]}"; do
-  fill "$server"
+  fill "$server" 64
   load_redis "$server" set 50 16 400000 >/dev/null
 done
 [ "$etcd" = none ] || start_etcd
 loads="set 1 1 2000,set $clients 1 24000,set $clients 16 768000"
 loads+=",get 1 1 8000,get $clients 1 40000,get $clients 16 1200000"
+loads+=",get_after_set $clients 16 400000,get_1kb $clients 16 600000"
 IFS=, read -ra shapes <<<"${LOADS:-$loads}"
 for shape in "${shapes[@]}"; do
+  for server in "${servers[@]}"; do
+    [[ $shape != get_1kb* || $server = etcd_3 ]] || fill "$server" 1024
+  done
   for round in $(seq "${ROUNDS:-5}"); do
     order=("${servers[@]}")
     # A server's background work can slow down the next one, so the two builds trade places.
