@@ -134,7 +134,7 @@ void Reads::FetchTotals::remove(const FetchingRead& fetching) {
 
 Reads::FetchTotals& Reads::fetch_totals() {
   if (fetch_totals_) return *fetch_totals_;
-  FetchTotals& totals = fetch_totals_.emplace();
+  FetchTotals& totals = fetch_totals_.emplace(FetchTotals{});
   for (std::size_t at = 0; at < fetching_reads_.size(); ++at) totals.add(fetching_reads_[at]);
   return totals;
 }

@@ -32,8 +32,9 @@ long open_file(const SystemCall& call, const char* name, int flags) {
   const std::string_view path = name == nullptr ? "" : name;
   const auto is_prefix = [&](std::string_view prefix) { return path.starts_with(prefix); };
   note_progress();
-  if (std::ranges::any_of(kHiddenPaths, is_prefix) || is_prefix(kJavaStatisticsPath))
+  if (std::ranges::any_of(kHiddenPaths, is_prefix) || is_prefix(kJavaStatisticsPath)) {
     return -ENOENT;
+  }
   if (std::ranges::any_of(kStandardFilePaths, is_prefix)) {
     enter_run();
   } else if ((flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0 && path != "/dev/null") {
