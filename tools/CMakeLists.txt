@@ -36,7 +36,7 @@ snowflk_embed(snowflk_cli project_files ${PROJECT_SOURCE_DIR}/examples/new
   rpc-raft/go/README.md rpc-raft/go/go.mod rpc-raft/go/main.go rpc-raft/go/harness/network.go
   rpc-raft/go/harness/persister.go rpc-raft/go/harness/service.go rpc-raft/go/labgob/labgob.go
   rpc-raft/go/labrpc/labrpc.go rpc-raft/go/raft/persister.go rpc-raft/go/raftapi/raftapi.go
-  rpc-raft/go/tester1/tester.go)
+  rpc-raft/go/tester1/tester.go rpc-raft/go/harness/payload.go)
 
 # The layers, from the bottom up. `--ledger` lists the coverage points in the order of the objects.
 set(run_objects raft_objects core image sim_run host_run cli_run)

@@ -19,6 +19,7 @@ green snowflk sim new --kind rpc-raft go harness
 cd harness
 cp "$top/tests/programs/maelstrom/fixed_leader.go" raft/raft.go
 go vet ./...
+go mod edit -go=1.15  # as in most years of the course
 eval "$(sed -n 's/^    \(GOOS=.*\)/\1/p' README.md)"
 swarm 0 1..8 raft.wasm --time-scale 150ms --faults restarts --strict
 finds() {

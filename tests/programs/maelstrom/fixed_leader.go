@@ -24,6 +24,7 @@ type Log struct {
 	Base     int // the last index in the snapshot
 	Commands []interface{}
 	Snapshot []byte
+	Marker   interface{} // if set, an int, which must still be one after a call
 }
 
 type Raft struct {
@@ -59,7 +60,7 @@ func (raft *Raft) Snapshot(index int, snapshot []byte) {
 	raft.lock.Lock()
 	defer raft.lock.Unlock()
 	if raft.me == 0 {
-		raft.log = Log{index, raft.log.Commands[index-raft.log.Base:], snapshot}
+		raft.log = Log{index, raft.log.Commands[index-raft.log.Base:], snapshot, index}
 		raft.persist()
 	}
 }
@@ -78,10 +79,13 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, apply chan Ap
 		for ; ; time.Sleep(30 * time.Millisecond) {
 			var log Log
 			peers[0].Call("Raft.Fetch", &struct{}{}, &log)
-			if applied < log.Base && mistake != "no_snapshot" {
-				apply <- ApplyMsg{SnapshotValid: true, SnapshotIndex: log.Base, Snapshot: log.Snapshot}
+			if applied < log.Base {
+				applied = log.Marker.(int)
+				if mistake != "no_snapshot" {
+					apply <- ApplyMsg{SnapshotValid: true, SnapshotIndex: applied, Snapshot: log.Snapshot}
+				}
 			}
-			for applied = max(applied, log.Base); applied < log.Base+len(log.Commands); applied++ {
+			for ; applied < log.Base+len(log.Commands); applied++ {
 				command := log.Commands[applied-log.Base]
 				apply <- ApplyMsg{CommandValid: true, CommandIndex: applied + 1, Command: command}
 			}

@@ -1,3 +1,5 @@
+//go:build go1.22
+
 // Runs the Raft in ./raft as a Maelstrom node.
 package main
 

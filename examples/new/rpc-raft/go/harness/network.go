@@ -1,3 +1,5 @@
+//go:build go1.22
+
 // Package harness connects a Raft to snowflk through Maelstrom's node protocol.
 //
 // It needs no locks, because under WASI a goroutine runs until it blocks.
@@ -29,6 +31,7 @@ type body struct {
 	InReplyTo int64           `json:"in_reply_to,omitempty"`
 	Nodes     []string        `json:"node_ids,omitempty"`
 	Arguments json.RawMessage `json:"args,omitempty"`
+	Gob       []byte          `json:"gob,omitempty"`
 	Key       json.RawMessage `json:"key,omitempty"`
 	Value     json.RawMessage `json:"value,omitempty"`
 	From      json.RawMessage `json:"from,omitempty"`
@@ -107,10 +110,10 @@ func (peer *Peer) Call(method string, arguments, result any) bool {
 	defer noteActivity()
 	timeout := time.NewTimer(callTimeout)
 	defer timeout.Stop()
-	request := body{Type: method[strings.Index(method, ".")+1:], Arguments: encode(arguments)}
+	request := pack(method[strings.Index(method, ".")+1:], arguments)
 	answer, ok := call(peer.name, request, timeout.C)
 	if ok {
-		decode(answer.Arguments, result)
+		unpack(answer, result)
 	}
 	return ok
 }
@@ -122,9 +125,9 @@ func serveCall(raft Raft, request message) {
 	}
 	arguments := reflect.New(method.Type().In(0))
 	result := reflect.New(method.Type().In(1).Elem())
-	decode(request.Body.Arguments, arguments.Interface())
+	unpack(request.Body, arguments.Interface())
 	method.Call([]reflect.Value{arguments.Elem(), result})
-	reply(request, body{Type: request.Body.Type + "_reply", Arguments: encode(result.Interface())})
+	reply(request, pack(request.Body.Type+"_reply", result.Interface()))
 	noteActivity()
 }
 
