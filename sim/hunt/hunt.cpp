@@ -6,6 +6,16 @@ namespace snowflk::sim::hunt {
 namespace {
 
 constexpr u64 kRunsPerRound = 128;
+/// While corpus entries remain, one run in so many is a new world.
+constexpr u64 kRunsPerNewWorld = 4;
+
+/// The corpus entry for the run with this number, or null if that run tries a new world.
+const Recipe* corpus_entry_for(u64 run, const HuntOptions& options) {
+  const u64 later_runs = run - std::min<u64>(run, options.entries_run_first);
+  if ((later_runs + 1) % kRunsPerNewWorld == 0) return nullptr;
+  const u64 entry = run - later_runs / kRunsPerNewWorld;
+  return entry < options.corpus.size() ? &options.corpus[entry] : nullptr;
+}
 
 std::string failure_signature(const Violation& violation) {
   constexpr std::size_t kSignaturePrefixBytes = 60;
@@ -55,8 +65,8 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
     std::vector<HuntPlanner::Plan> plans;
     std::vector<Recipe> recipes;
     for (u64 at = hunt_stats.runs; at < hunt_stats.runs + size; ++at) {
-      plans.push_back(at < options.corpus.size() ? HuntPlanner::Plan{options.corpus[at]}
-                                                 : planner.plan());
+      const Recipe* const entry = corpus_entry_for(at, options);
+      plans.push_back(entry != nullptr ? HuntPlanner::Plan{*entry} : planner.plan());
       recipes.push_back(plans.back().recipe);
     }
     // Workers get a copy, so that one that is restarted in mid-round sees the same coverage.

@@ -29,7 +29,9 @@ struct HuntOptions {
   bool continues_after_failure = false;
   /// Names of generation methods, node kinds and coverage signals to disable.
   std::set<std::string, std::less<>> disabled_features{};
-  std::vector<Recipe> corpus{};  // initial corpus, run before any new world
+  std::vector<Recipe> corpus{};  // the initial corpus
+  /// So many of its entries run before any new world. The others take turns with new worlds.
+  std::size_t entries_run_first = 0;
 };
 
 /// Failures deduplicated by property, rule and message prefix.

@@ -149,6 +149,17 @@ is_brief_on_terminal() {  # CODE
   [ "$(seed_lines)" = "$(grep -vE 'faults|=pass' <<<"$piped")" ] || fail "it is not brief"
   says ' passed='
 }
+hunts_on_all_cores() {  # Besides the workers, the hunt and Python have the seed as an argument.
+  local processes most=0
+  on_terminal sim hunt --budget 2s --seed "77$$" >out &
+  while [ -e "/proc/$!" ]; do
+    processes=$({ grep -lsa "[s]eed.77$$" /proc/[0-9]*/cmdline || true; } | wc -l)
+    ((processes <= most)) || most=$processes
+    sleep 0.1
+  done
+  wait $!
+  ((most >= $(nproc) + 2)) || fail "the hunt had only $((most - 2)) workers"
+}
 
 # ---- The table ----
 
@@ -246,6 +257,7 @@ prints 1 'would be overwritten'  run calm.json --junit ./calm.json
 prints 1 'expected a file name'  run calm.json --junit -
 prints 2 'No such file'          run calm.json --junit absent/report.xml
 
+hunts_on_all_cores
 is_brief_on_terminal 0  swarm --seeds 1..3 --mode lite
 is_brief_on_terminal 0  run calm.json --seeds 1..3
 is_brief_on_terminal 4  run fails.json --seeds 1..2 --failures none

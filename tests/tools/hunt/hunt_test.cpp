@@ -39,6 +39,19 @@ TEST_CASE("a corpus reproduces its hunt's coverage, even after distilling") {
         first["states"]);
 }
 
+TEST_CASE("new worlds take turns with the built-in corpus, but follow the user's corpus") {
+  const Scratch scratch;
+  const auto new_worlds = [&](const std::string& arguments) {
+    const nlohmann::json summary = hunted(scratch, "--without whole " + arguments);
+    u64 runs = 0;
+    for (const auto& method : summary["methods"]) runs += method["worlds"].get<u64>();
+    return runs;
+  };
+  CHECK(new_worlds("--runs 12") == 3);
+  scratch.file("a.corpus", "snowflk corpus 1\np1\np2\np3\np4\np5\np6\np7\np8\n");
+  CHECK(new_worlds("--runs 12 --corpus .") == 1);
+}
+
 TEST_CASE("a hunt that uses up its budget exits with 0") {
   CHECK(hunted(Scratch{}, "--without corpus,whole --budget 2s")["failures"].empty());
 }

@@ -8,6 +8,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/hunt/corpus_files.hpp"
 #include "sim/host/hunt/hunt_report.hpp"
+#include "sim/host/os/linux.hpp"
 #include "sim/host/search/shard.hpp"
 #include "sim/host/search/time_scale.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -27,7 +28,7 @@ struct HuntArguments {
   std::string minimized_corpus_path;
   std::vector<std::string> disabled_features;
   sim::Scope scope;
-  SearchOptions search{.failures = "."};
+  SearchOptions search{.jobs = stderr_is_terminal() ? os::usable_cores() : 1, .failures = "."};
   bool no_shrink = false;
   bool keep_going = false;
 };
@@ -49,10 +50,13 @@ u64 default_hunt_seed(const HuntArguments& arguments) {
   return *job;
 }
 
-void remove_duplicates(Corpus& worlds) {
+/// Removes duplicates, and the entries for other kinds of nodes.
+void remove_unusable(Corpus& worlds, std::span<const sim::hunt::NodeKind* const> kinds) {
   std::set<std::string> seen_worlds;
-  std::erase_if(worlds,
-                [&](const auto& recipe) { return !seen_worlds.insert(print(recipe)).second; });
+  std::erase_if(worlds, [&](const auto& recipe) {
+    return std::ranges::count(kinds, recipe.nodes) == 0 ||
+           !seen_worlds.insert(print(recipe)).second;
+  });
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
@@ -80,14 +84,15 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
   if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));
   std::optional<FileError> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
+  remove_unusable(options.corpus, kinds);
+  options.entries_run_first = options.corpus.size();
   // The shipped corpus reproduces its coverage only with the built-in store.
   if (!problem && target.provides(RequiredTarget::store) &&
       !options.disabled_features.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
   }
   if (problem) return std::unexpected(fail_with(*problem));
-  std::erase_if(options.corpus,
-                [&](const auto& recipe) { return std::ranges::count(kinds, recipe.nodes) == 0; });
+  remove_unusable(options.corpus, kinds);
   return options;
 }
 
@@ -102,7 +107,6 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (arguments.runs.empty()) search.budget = *budget;
   auto options = hunt_options(target, arguments, hunt_target, search);
   if (!options) return options.error();
-  remove_duplicates(options->corpus);
   if (!arguments.minimized_corpus_path.empty()) {
     return write_minimized_corpus(arguments.minimized_corpus_path, hunt_target, options->corpus,
                                   search.jobs);
@@ -119,12 +123,11 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   const sim::hunt::HuntStatistics hunt_stats = run_hunt(driver, hunt_target, *options, corpus);
   const bool is_saved = corpus.save(hunt_stats.corpus_entries);
   if (driver.failed_to_start()) return Exit::environment;
-  if (hunt_stats.runs > 0 && hunt_stats.runs <= options->corpus.size() &&
+  if (hunt_stats.runs > 0 && hunt_stats.runs <= options->entries_run_first &&
       hunt_stats.failures.empty() && !search.json) {
-    print_error(
-        fmt::format("the hunt tried no new world: the {} corpus entries run first; raise the "
-                    "budget, or use --without corpus",
-                    options->corpus.size()));
+    print_error(fmt::format(
+        "the hunt tried no new world: the {} entries of --corpus run first; raise the budget",
+        options->entries_run_first));
   }
   const Exit exit = report_hunt(target, hunt_target, driver, hunt_stats, !arguments.no_shrink);
   return !is_saved && exit == Exit::pass ? Exit::environment : exit;
@@ -146,7 +149,8 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
                       "The shard of a distributed hunt: 0/4 is the first of four [0/1]");
   command->add_option("--shards", arguments->shards,
                       "The number of shards, when a job scheduler supplies the shard index");
-  add_jobs_option(*command, arguments->search.jobs, "How many worlds run at the same time [1]");
+  add_jobs_option(*command, arguments->search.jobs,
+                  "How many worlds run at the same time [all on a terminal, else 1]");
   command->add_option("--corpus", arguments->corpus,
                       "Load corpus entries from this directory, and save new ones there");
   command->add_flag("--keep-going", arguments->keep_going,
