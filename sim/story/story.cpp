@@ -86,8 +86,12 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, const S
                            StoryLines& lines) {
   const bool has_activity = !record.effects->events.empty() || notes.is_notable.value_or(false);
   const bool is_printed = prints_all_messages_ || (style_.prints_every_operation && has_activity);
+  const auto* frame = std::get_if<FrameDelivered>(&record.what);
+  const bool is_late =
+      frame != nullptr && late_messages_.is_late(frame->from, record.node, record.cause);
   if (is_printed || !notes.printed.empty() || !notes.failure.empty()) {
-    add(lines, describe_received_message(record, actor));
+    const std::string message = describe_received_message(record, actor);
+    add(lines, is_late && !message.empty() ? message + " (late)" : message);
   }
   for (const std::string& line : notes.printed) add(lines, "prints: " + line);
   for (const std::string& line : actor.source->describe_actions(record, is_printed)) {
@@ -302,6 +306,7 @@ Lines:
   hold, deliver, drop, duplicate, release
                 the script controls the delivery of individual messages
   cut, jammed   a cut link drops messages; a jammed link delays them until it is restored
+  (late)        at least four messages that the same node sent later have arrived before it
   (targeted)    the fault was triggered by an event in the cluster, not at a random time
   refuses its vote, rejects the pre-vote
                 denies a RequestVote or a PreVote (sections 5.2, 5.4.1)

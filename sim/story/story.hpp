@@ -17,6 +17,7 @@
 #include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/event_summary.hpp"
+#include "sim/story/late_messages.hpp"
 #include "sim/story/line_folder.hpp"
 #include "sim/story/refusals.hpp"
 #include "sim/story/reply_tracker.hpp"
@@ -91,6 +92,7 @@ class Story {
   LineFolder line_folder_;
   VirtualTime last_printed_at_;  // the time of the last line
   u64 last_printed_commit_index_ = 0;
+  LateMessages late_messages_;
   ReplyTracker replies_;
   EventSummary summary_;
   RejectionTracker rejections_;
