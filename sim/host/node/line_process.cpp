@@ -44,7 +44,7 @@ constexpr int kNotFound = 127;
 [[noreturn]] void run_supervisor(const char* command, pid_t parent, std::array<int, 3> files,
                                  const std::function<void()>& prepare) {
   ::setsid();  // A signal for the parent's group must not hit the supervisor.
-  os::become_supervisor("node-keeper");
+  os::become_supervisor();
   for (int& file : files) file = ::fcntl(file, F_DUPFD, 3);
   for (int number = 0; const int file : files) ::dup2(file, number++);
   os::close_files_from(3);

@@ -8,10 +8,13 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -55,6 +58,27 @@ int lock_core(int core) {
   return -1;
 }
 
+constexpr const char* kSupervisorName = "node-keeper";
+
+std::vector<pid_t> supervisors_of(pid_t parent) {
+  const std::string id = std::to_string(parent);
+  std::ifstream children{"/proc/" + id + "/task/" + id + "/children"};
+  std::vector<pid_t> supervisors;
+  for (pid_t child = 0; children >> child;) {
+    std::string name;
+    std::ifstream{"/proc/" + std::to_string(child) + "/comm"} >> name;
+    if (name == kSupervisorName) supervisors.push_back(child);
+  }
+  return supervisors;
+}
+
+void await_exit(pid_t child, int options) {
+  siginfo_t ignored{};
+  while (::waitid(P_PID, static_cast<id_t>(child), &ignored, WEXITED | options) < 0 &&
+         errno == EINTR) {
+  }
+}
+
 }  // namespace
 
 void exit_with_parent(pid_t parent) {
@@ -62,10 +86,21 @@ void exit_with_parent(pid_t parent) {
   if (::getppid() != parent) ::_exit(2);  // The parent exited before prctl.
 }
 
-void become_supervisor(const char* name) {
+void become_supervisor() {
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-  ::prctl(PR_SET_NAME, name);
+  ::prctl(PR_SET_NAME, kSupervisorName);
+}
+
+void kill_and_await_supervisors(pid_t child) {
+  const std::vector<pid_t> supervisors = supervisors_of(child);
+  int adopted_orphans = 0;
+  ::prctl(PR_GET_CHILD_SUBREAPER, &adopted_orphans);
+  if (!supervisors.empty()) ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  ::kill(child, SIGKILL);
+  await_exit(child, WNOWAIT);
+  ::prctl(PR_SET_CHILD_SUBREAPER, adopted_orphans);
+  for (const pid_t supervisor : supervisors) await_exit(supervisor, 0);
 }
 
 void skip_exit_handlers() {

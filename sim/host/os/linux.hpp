@@ -20,9 +20,12 @@ inline constexpr const char* kOwnExecutablePath = "/proc/self/exe";
 /// Call in a child to have it killed when `parent` exits for any reason. The setting survives exec.
 /// `parent` is the result of getpid() before the fork.
 void exit_with_parent(pid_t parent);
-/// Names this process, makes it adopt its orphaned descendants, and has it receive SIGHUP when its
-/// parent exits.
-void become_supervisor(const char* name);
+/// Makes this process adopt its orphaned descendants, and has it receive SIGHUP when its parent
+/// exits. It must then exit promptly.
+void become_supervisor();
+/// Kills a child, and waits until it and the supervisors among its children have exited. Leaves the
+/// child's status to be collected.
+void kill_and_await_supervisors(pid_t child);
 /// Makes exit() skip the handlers and destructors that are registered so far.
 void skip_exit_handlers();
 

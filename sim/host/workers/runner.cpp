@@ -220,7 +220,7 @@ class WorkerProcessPool {
     if (worker.process <= 0) return 0;
     ::shutdown(worker.seed_fd, SHUT_WR);  // Sends EOF even if other children inherited the socket.
     ::close(worker.seed_fd);
-    if (worker.seed) ::kill(worker.process, SIGKILL);
+    if (worker.seed) os::kill_and_await_supervisors(worker.process);
     ::close(worker.result_fd);
     int status = 0;
     while (::waitpid(worker.process, &status, 0) < 0 && errno == EINTR) {
