@@ -89,6 +89,14 @@ leaves_no_process() {  # leaves_no_process SIGNAL
   fail "a node has outlived the command"
 }
 
+waits_for_its_processes() {  # The budget ends in the middle of a run. Python adopts any orphan.
+  green python3 -c 'import ctypes, os, subprocess, sys
+ctypes.CDLL(None).prctl(36, 1)  # PR_SET_CHILD_SUBREAPER
+subprocess.run(sys.argv[1:], check=True)
+sys.exit(open(f"/proc/self/task/{os.getpid()}/children").read() or 0)' \
+    snowflk sim hunt --jobs 2 --budget 5s --maelstrom maelstrom_node
+}
+
 run_table "${2:-}" 3<<'END'
 passes maelstrom_node
 passes 'python3 threads.py' --faults pauses,drift
@@ -134,7 +142,7 @@ reports 3 stranger 'a node from n1 to n3'
 reports 3 broadcast "runs only Maelstrom's lin-kv workload"
 reports 3 wrong_id 'the msg_id of its request'
 reports 3 disagree 'two steps disagree on `x`'
-swarm 4 1 'python3 odd.py silent'; says 'has not answered init'
+swarm 4 1 'python3 odd.py silent' --nodes 3; says 'hold: node 3 has not answered init'
 swarm 6 1..2 'python3 odd.py changing' --twice 100%; says 'does not control'
 
 refuses ./static 'linked statically'
@@ -144,6 +152,7 @@ refuses 'python3 missing.py' 'No such file'
 refuses 'python3 odd.py plain | cat' 'must not redirect' --node-timeout 1s
 refuses missing.wasm 'cannot be loaded'
 refuses maelstrom_node 'expected duplicates, pauses' --faults fire
+waits_for_its_processes
 leaves_no_process TERM
 leaves_no_process KILL
 END

@@ -13,6 +13,7 @@
 #include "sim/base/user/user_frame.hpp"
 #include "sim/host/maelstrom/node_process.hpp"
 #include "sim/host/maelstrom/services.hpp"
+#include "sim/systems/maelstrom/maelstrom_system.hpp"
 
 namespace snowflk::host::maelstrom {
 namespace {
@@ -116,7 +117,7 @@ class LinKvNode final : public AnyStoreNode {
   [[nodiscard]] bool is_lost() const override { return process_.is_lost(); }
   std::string describe_threads() override {
     try {
-      return (is_initialized_ ? "" : "it has not answered init; does it flush its output?\n") +
+      return (is_initialized_ ? "" : fmt::format("{}\n", sim::kNoInitReply)) +
              (is_lost() ? "" : process_.describe_threads());
     } catch (const sim::NodeFailure&) {
       return {};

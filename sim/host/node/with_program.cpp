@@ -36,6 +36,9 @@ OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
     print_error(fmt::format("--node: `{}` gives no valid greeting: it {}",
                             sim::printable(options.command), failure.violation.sentence));
     fmt::print(stderr, "{}", sim::format_stderr_tail(failure.printed));
+    if (failure.violation.rule == sim::kHangRule) {
+      print_error("if it is a Maelstrom node, use --maelstrom instead of --node");
+    }
     return std::unexpected(Exit::usage);
   }
   return AnyProtocol{.name = "the program",

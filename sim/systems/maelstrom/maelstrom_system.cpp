@@ -44,14 +44,16 @@ class MaelstromChecks final : public StoreChecks {
   }
 };
 
-std::string describe_all_threads(const World& world) {
+void add_thread_states(const World& world, Violation& violation) {
   std::string text;
   for (const Host& host : world.supervisor().hosts()) {
     for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
       text += fmt::format("  n{}: {}\n", host.id.value, line);
+      // The refusals that the sentence counts were then the simulator's own.
+      if (line == kNoInitReply) violation.sentence = fmt::format("node {} {}", host.id.value, line);
     }
   }
-  return text.empty() ? "" : "the threads at the end:\n" + text;
+  if (!text.empty()) violation.details += "the threads at the end:\n" + text;
 }
 
 class MaelstromSystem final : public StoreSystem {
@@ -145,7 +147,7 @@ class MaelstromSystem final : public StoreSystem {
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     if (StoreSystem::converges(run, limit)) return true;
     if (run.violation && run.violation->property == "convergence") {
-      run.violation->details += describe_all_threads(run.world);
+      add_thread_states(run.world, *run.violation);
     }
     return false;
   }
@@ -169,9 +171,8 @@ class MaelstromSystem final : public StoreSystem {
   }
   [[nodiscard]] std::string_view bisect_caveat() const override { return {}; }
   [[nodiscard]] std::string_view replay_caveat() const override {
-    return "note: A native program also needs the same libraries and environment variables, such "
-           "as "
-           "RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
+    return "note: A native program also needs the same libraries and environment variables, "
+           "such as RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
   }
 };
 

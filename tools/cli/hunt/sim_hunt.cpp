@@ -19,7 +19,7 @@ namespace snowflk::host::cli {
 namespace {
 
 struct HuntArguments {
-  std::string budget = "30s";
+  std::string budget;  // empty: not given
   std::string runs;
   std::string seed;  // empty: not given
   std::string shard;
@@ -98,7 +98,9 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
 
 Exit run(const Target& target, const HuntArguments& arguments) {
   sim::hunt::HuntTarget hunt_target{target.service, target.user_code, arguments.scope};
-  const auto budget = parse_budget(arguments.budget);
+  const std::string default_budget =
+      sim::system_of(target.user_code).tuning().has_expensive_runs ? "2m" : "30s";
+  const auto budget = parse_budget(arguments.budget.empty() ? default_budget : arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
     return fail_with("--budget: expected a duration above 0, such as 10m");
@@ -138,7 +140,8 @@ Exit run(const Target& target, const HuntArguments& arguments) {
 void add_sim_hunt(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("hunt", "Run a coverage-guided search for bugs");
   const auto arguments = std::make_shared<HuntArguments>();
-  command->add_option("--budget", arguments->budget, "Search for this time, such as 10m [30s]");
+  command->add_option("--budget", arguments->budget,
+                      "Search for this time, such as 10m [30s, or 2m with --maelstrom]");
   command
       ->add_option("--runs", arguments->runs,
                    "Run this many worlds instead of using a time limit; the result is reproducible")
@@ -170,7 +173,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
                    "Minimize the corpus into this file instead of searching")
       ->excludes("--budget", "--runs", "--seed", "--json", "--keep-going");
   add_scope_options(*command, arguments->scope);
-  for (const char* name : {"--runs", "--seed", "--corpus", "--failures", "--distil"}) {
+  for (const char* name : {"--budget", "--runs", "--seed", "--corpus", "--failures", "--distil"}) {
     command->get_option(name)->check(
         [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
   }
