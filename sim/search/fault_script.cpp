@@ -43,8 +43,9 @@ class FaultRecorder final : public scenario::Watcher {
       end.not_before = *healed_at_;
     }
     std::erase_if(script, [](const Step& step) { return step.verb == Verb::give_up; });
-    script.insert(script.end(), steps_.begin(), steps_.end());
-    std::ranges::stable_sort(script, {}, &Step::not_before);
+    const std::vector<Step> recorded = std::exchange(script, {});
+    std::ranges::merge(recorded, steps_, std::back_inserter(script), {}, &Step::not_before,
+                       &Step::not_before);
     script.push_back(end);
     run.options.network = options.network;
     run.options.disk = options.disk;

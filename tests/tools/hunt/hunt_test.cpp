@@ -43,8 +43,8 @@ TEST_CASE("new worlds take turns with the built-in corpus, but follow the user's
   const Scratch scratch;
   const auto new_worlds = [&](const std::string& arguments) {
     const nlohmann::json summary = hunted(scratch, "--without whole " + arguments);
-    u64 runs = 0;
-    for (const auto& method : summary["methods"]) runs += method["worlds"].get<u64>();
+    int runs = 0;
+    for (const auto& method : summary["methods"]) runs += method["worlds"].get<int>();
     return runs;
   };
   CHECK(new_worlds("--runs 12") == 3);
