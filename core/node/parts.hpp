@@ -70,11 +70,23 @@ class Parts {
   void receive_snapshot(const Context& context);
   void install(const Context& context);
   void repair(const Context& context);
-  void flush(const Context& context);
   void finish_step(const Context& context);
   void finalize_effects(const Context& context);
-  [[nodiscard]] Instant deadline(const Context& context) const;
   void check_invariants(const Context& context);
+
+  // deadline.cpp: what work is ready, and when more will be.
+  [[nodiscard]] Instant deadline(const Context& context) const;
+  [[nodiscard]] Instant deadline_while_refusing() const;
+  [[nodiscard]] bool has_work_while_running(const Context& context) const;
+  [[nodiscard]] bool can_reopen() const;
+  [[nodiscard]] bool can_advance_install() const;
+  [[nodiscard]] LogIndex last_applicable_index() const;
+  [[nodiscard]] bool awaits_derived_flush() const;
+  [[nodiscard]] bool must_resign_for_space(const Context& context) const;
+  [[nodiscard]] bool is_space_probe_wanted(const Context& context) const;
+  [[nodiscard]] bool reallocates_reserve_for_install() const;
+  [[nodiscard]] Compactor::NodeStatus compactor_status(const Context& context) const;
+  [[nodiscard]] CatchUp::NodeStatus catch_up_status() const;
 
   // phases.cpp: lifecycle transitions. These never call the methods above.
   void reopen(const Context& context);
@@ -123,7 +135,6 @@ class Parts {
   bool stopping_ = false;
   // The node is stopping and has stepped down, but clients still wait for entries that it proposed.
   bool draining_proposals_ = false;
-  bool has_more_work_now_ = false;  // more work is ready: request an immediate wake-up
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant successor_wait_deadline_ = kNever;
@@ -150,11 +161,10 @@ class Parts {
   Requests requests_;
   Repairer repairer_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopen_pending_, stopping_,
-                draining_proposals_, has_more_work_now_, refusing_reason_, stop_deadline_,
-                successor_wait_deadline_, last_transfer_term_, random_, incarnation_, listing_,
-                store_, restore_, logged_configurations_, raft_, applier_, reaper_, outbox_,
-                membership_, disk_, replicator_, auditor_, compactor_, catch_up_, installer_,
-                requests_, repairer_);
+                draining_proposals_, refusing_reason_, stop_deadline_, successor_wait_deadline_,
+                last_transfer_term_, random_, incarnation_, listing_, store_, restore_,
+                logged_configurations_, raft_, applier_, reaper_, outbox_, membership_, disk_,
+                replicator_, auditor_, compactor_, catch_up_, installer_, requests_, repairer_);
 };
 
 }  // namespace snowflk::node

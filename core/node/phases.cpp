@@ -65,7 +65,6 @@ void Parts::cancel_background_work() {
   SNOWFLK_ASSERT(!raft_);
   restore_ = {};
   logged_configurations_ = {};
-  has_more_work_now_ = false;
   compactor_.cancel();
   catch_up_.cancel();
   installer_.cancel(options_);

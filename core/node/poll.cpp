@@ -1,6 +1,5 @@
-// After each input, polls every component once, within the step's budget, and computes the next
-// timer deadline. If that unblocks a component polled earlier, `has_more_work_now_` requests
-// another step.
+// After each input, polls every component once, within the step's budget. One component may create
+// work for another that was polled earlier, so deadline.cpp then asks each whether it has any left.
 #include <algorithm>
 #include <utility>
 
@@ -16,47 +15,19 @@ void activate_version_if_due(const Requests::Dependencies& deps, Requests& reque
   }
 }
 
-/// Whether applying must pause until derived values (results of commands such as APPEND) are
-/// flushed. A small entry can compute a large value, which stays in memory until it is written.
-bool awaits_derived_flush(const Context& context) {
-  constexpr u16 kMinProtocolVersion = 6;
-  return context.options.version >= kMinProtocolVersion &&
-         context.store.buffered_derived_bytes() > context.options.bounds.derived_bytes_max;
-}
-
-/// Whether the leader may need to append entries that no client asked for: no-ops that advance log
-/// time so that keys expire, or an upgrade of the user-defined state machine.
-bool may_append_internal_entry(const Context& context, const Membership& membership) {
-  return context.is_leader() && (context.records().expiries().next() != bitcask::kNoExpiry ||
-                                 membership.type_versions().is_upgrade_due(context));
-}
-
-/// Runs the consistency check. Returns true if snapshot sending must be polled again: a leader
-/// stops sending while it suspects that its state has diverged, and resumes once that is resolved.
-bool run_consistency_check(const Context& context, Auditor& auditor, Membership& membership,
-                           bool is_sending_snapshot) {
-  const bool was_suspect = auditor.comparison().is_state_suspect();
-  auditor.make_progress(context, membership);
-  return auditor.comparison().is_state_suspect() ? is_sending_snapshot : was_suspect;
-}
-
 }  // namespace
 
 /// `was_running` is true if the node was running before this input. A node that has only just
 /// started does not complete a shutdown in the same step, so that observers can see its recovered
 /// state.
 void Parts::poll_components(const Context& context, bool was_running) {
-  has_more_work_now_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) {
     return fail_requests_and_halt(context);
   }
   if (can_halt_immediately()) return fail_requests_and_halt(context);
-  if (reopen_pending_ && phase_ == Phase::booting &&
-      !membership_.directories().must_persist_rollback_or_divergence() && disk_is_idle()) {
-    reopen(context);
-  }
+  if (can_reopen()) reopen(context);
   if (is_repairing()) repair(context);
-  if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
+  if (can_advance_install()) install(context);
   if (phase_ != Phase::running) return;
   // This input may have completed a snapshot, and Raft must not send compacted entries.
   raft_->compact(store_.floor());
@@ -73,13 +44,8 @@ void Parts::poll_components(const Context& context, bool was_running) {
     activate_version_if_due(deps, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
-    requests_.propose_type_upgrade(deps);
-    const LogIndex previous_config_index = raft_->configuration_index();
     requests_.make_progress(deps);
-    // A smaller quorum may have confirmed a ReadIndex round after the reads were polled.
-    if (raft_->configuration_index() != previous_config_index) has_more_work_now_ = true;
   } while (replicator_.has_durable_message(store_));
-  if (requests_.needs_read_index_round(context)) has_more_work_now_ = true;
   reaper_.make_progress(context.now, context.records(), options_.bounds);
   poll_storage(context);
   if (phase_ != Phase::running) return;
@@ -92,8 +58,7 @@ void Parts::poll_components(const Context& context, bool was_running) {
         std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     resign_leadership(context, raft::StepDownReason::stopping, true);
   }
-  has_more_work_now_ |=
-      run_consistency_check(context, auditor_, membership_, catch_up_.sender().active());
+  auditor_.make_progress(context, membership_);
   if (stopping_ && was_running) poll_shutdown(context);
 }
 
@@ -118,37 +83,16 @@ void Parts::probe_followers_while_suspect(const Context& context) {
 /// Polls free space, compaction, scrubbing and snapshot transfers. A fully received snapshot takes
 /// the node out of the running phase.
 void Parts::poll_storage(const Context& context) {
-  // The reserve and the compactor depend on snapshot transfers but are polled first, so detect
-  // changes and request another step.
-  const auto snapshot_transfer_state = [&] {
-    return std::pair{needs_reserve(), catch_up_.sender().index()};
-  };
-  const auto before = snapshot_transfer_state();
   if (disk_.poll_free_space(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  const auto cannot_serve_snapshot = [&] {
-    return compactor_.lacks_space_to_rewrite(store_) && CatchUp::follower_needs_snapshot(context) &&
-           !membership_.successor(context).nobody();
-  };
-  const bool could_not_serve_snapshot = cannot_serve_snapshot();
-  if (could_not_serve_snapshot || disk_.should_yield_leadership(context)) {
+  if (must_resign_for_space(context)) {
     resign_leadership(context, raft::StepDownReason::disk_full, true);
   }
   if (options_.compacts) compact(context);
   repairer_.scrub(context, membership_);
-  catch_up_.make_progress(context, membership_,
-                          {.is_full = disk_.is_full(),
-                           .is_state_suspect = auditor_.comparison().is_state_suspect(),
-                           .has_snapshot = compactor_.has_intact_snapshot(store_)});
+  catch_up_.make_progress(context, membership_, catch_up_status());
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
-  if (snapshot_transfer_state() != before) has_more_work_now_ = true;
-  if (!could_not_serve_snapshot && cannot_serve_snapshot()) has_more_work_now_ = true;
-  const bool was_waiting_for_space = disk_.awaits_space();
   if (const auto why = disk_.check_for_stall(context)) resign_leadership(context, *why, false);
-  if (!was_waiting_for_space || disk_.awaits_space()) return;
-  if (requests_.parked_request_count() != 0 || may_append_internal_entry(context, membership_)) {
-    has_more_work_now_ = true;
-  }
 }
 
 /// Gives up leadership: tries one transfer per term, and steps down if that fails. If `waits` is
@@ -163,7 +107,6 @@ void Parts::resign_leadership(const Context& context, raft::StepDownReason why, 
   }
   if (waits && !raft_->transferee().nobody()) return;
   step_down(context, why);
-  has_more_work_now_ = true;  // Components that were already polled must see the role change.
 }
 
 /// Handles an unreachable transfer target. A leader that has to resign picks another target;
@@ -186,10 +129,8 @@ void Parts::check_transfer_target(const Context& context) {
 void Parts::apply_committed(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   applier_.set_has_peers(!context.is_only_member());
-  // A majority may commit an entry before it is durable here. Wait for local durability, because
-  // the keydir points to values inside the log files.
-  const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
-  while (outbox_.budget().has_budget_to_apply() && !awaits_derived_flush(context)) {
+  const LogIndex last = last_applicable_index();
+  while (outbox_.budget().has_budget_to_apply() && !awaits_derived_flush()) {
     const auto entry = applier_.next(last, raft_->log(), store_, context.out());
     if (!entry) return;
     if (entry->fatal) {
@@ -227,22 +168,10 @@ void Parts::apply_committed(const Context& context) {
 }
 
 void Parts::compact(const Context& context) {
-  disk_.monitor_free_space(context, catch_up_.retains_files(context, disk_.disk_space()),
-                           listing_.bytes());
-  const DiskSpace disk_space = disk_.disk_space();
-  const bool was_sending = catch_up_.sender().active();
-  if (!options_.compacts_on_request) catch_up_.enforce_retention_limit(context, disk_space);
-  if (was_sending && !catch_up_.sender().active()) {
-    has_more_work_now_ = true;  // The next transfer may exceed the log retention limit too.
-  }
+  if (is_space_probe_wanted(context)) disk_.probe_free_space(context, listing_.bytes());
+  catch_up_.enforce_retention_limit(context, disk_.disk_space());
   const Compactor::Outcome outcome =
-      compactor_.make_progress(context, membership_,
-                               {.disk_space = disk_space,
-                                .retain_log_after = catch_up_.retain_log_after(context, disk_space),
-                                .rebuild_needs_snapshot = catch_up_.rebuild_needs_snapshot(context),
-                                .last_timestamp = replicator_.clock().applied_timestamp(context),
-                                .files = listing_.files()});
-  if (outcome.has_more_work || outcome.took_snapshot) has_more_work_now_ = true;
+      compactor_.make_progress(context, membership_, compactor_status(context));
   if (outcome.compaction_idle) catch_up_.on_compaction_idle();
   if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
@@ -251,14 +180,9 @@ void Parts::receive_snapshot(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running || phase_ == Phase::refusing);
   installer_.resume(context);
   if (!installer_.is_active()) return;
-  // After deleting its data, the node can reallocate its reserve, which allows large files again.
-  if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.reallocate_reserve(context);
-  const bool lacked_space = installer_.lacks_space();
-  const bool has_more =
-      installer_.make_progress(context, raft_ ? context.term() : repairer_.sender_term());
-  if (has_more || (lacked_space && !installer_.lacks_space())) has_more_work_now_ = true;
+  if (reallocates_reserve_for_install()) disk_.reallocate_reserve(context);
+  installer_.make_progress(context, raft_ ? context.term() : repairer_.sender_term());
   if (!installer_.is_installing()) return;
-  has_more_work_now_ = true;
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
@@ -267,19 +191,13 @@ void Parts::receive_snapshot(const Context& context) {
 }
 
 void Parts::install(const Context& context) {
-  SNOWFLK_ASSERT(installer_.is_installing());
   SNOWFLK_ASSERT(!raft_);
   if (store_.installed()) {
-    if (!disk_is_idle()) return;
     membership_.directories().set_diverged(false);
     membership_.directories().set_suspect_slice(0);
     return reopen(context);
   }
-  if (compactor_.busy() || !store_.is_quiescent()) return;
-  if (phase_ == Phase::refusing) {
-    if (!disk_is_idle()) return;
-    repairer_.cancel_block_repair();
-  }
+  if (phase_ == Phase::refusing) repairer_.cancel_block_repair();
   installer_.install(context);
 }
 
@@ -308,33 +226,10 @@ void Parts::repair(const Context& context) {
   receive_snapshot(context);
 }
 
-void Parts::flush(const Context& context) {
-  if (!raft_) return store_.flush(context.now, LogIndex{}, context.out());
-  const std::size_t operations = outbox_.disk().operations().size();
-  const std::size_t sealed_segments_before = store_.sealed_segments();
-  const bool was_idle = store_.is_log_idle();
-  const bool had_space = !disk_.out_of_space(context);
-  const bool awaited_derived_flush = awaits_derived_flush(context);
-  store_.flush(context.now, raft_->commit_index(), context.out());
-  if (awaited_derived_flush && !awaits_derived_flush(context)) has_more_work_now_ = true;
-  if (had_space && disk_.out_of_space(context)) {
-    has_more_work_now_ = true;  // A leader must step down.
-  }
-  // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
-  // snapshot.
-  if (disk_.awaits_space() && outbox_.disk().operations().size() != operations) {
-    has_more_work_now_ = true;
-  }
-  if (!options_.compacts) return;
-  if (store_.sealed_segments() != sealed_segments_before || (store_.is_log_idle() && !was_idle)) {
-    has_more_work_now_ = true;
-  }
-}
-
 void Parts::finish_step(const Context& context) {
   const bool waits = phase_ == Phase::booting || phase_ == Phase::waiting;
   if (phase_ == Phase::running || waits || is_repairing()) {
-    flush(context);
+    store_.flush(context.now, raft_ ? raft_->commit_index() : LogIndex{}, context.out());
     update_phase(context);
   }
   membership_.persist_directory_ids(context);
@@ -347,31 +242,6 @@ void Parts::finalize_effects(const Context& context) {
   for (const bitcask::DiskOp& op : outbox_.disk().operations()) listing_.issued(op);
   disk_.on_reads_started(outbox_.disk().reads().size());
   outbox_.end_step(context.effects);
-}
-
-Instant Parts::deadline(const Context& context) const {
-  if (has_more_work_now_ && phase_ != Phase::stopped) return Instant{0};
-  if (can_halt_immediately()) return Instant{0};
-  switch (phase_) {
-    case Phase::stopped: return kNever;
-    case Phase::waiting:
-      return std::min(
-          {store_.deadline(), requests_.next_request_timeout(), membership_.deadline()});
-    case Phase::booting:
-      return std::min({store_.deadline(), requests_.next_request_timeout(), stop_deadline_});
-    case Phase::refusing:
-      if (installer_.is_installing()) return store_.deadline();
-      if (repairer_.is_discarding_data() || !is_repairing() || !repairer_.is_in_progress()) {
-        return kNever;
-      }
-      return std::min(repairer_.deadline(), installer_.deadline());
-    case Phase::running: break;
-  }
-  if (context.outbox.budget().is_exhausted()) return Instant{0};  // Work may have been deferred.
-  return std::min({stop_deadline_, successor_wait_deadline_, raft_->deadline(), store_.deadline(),
-                   requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
-                   installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),
-                   disk_.deadline(needs_reserve()), reaper_.deadline(context.records())});
 }
 
 void Parts::check_invariants(const Context& context) {

@@ -157,7 +157,6 @@ constexpr RenamedMember kRenamedMembers[] = {
     {"grantable_lease_max", "promise_max"},
     {"had_log_before_id", "reused"},
     {"has_corrupt_hints", "distrusted"},
-    {"has_more_work_now", "more_work"},
     {"has_new_disk_result", "news"},
     {"has_pending_removals", "removes_later"},
     {"has_rejected_forward", "has_refused"},

@@ -72,20 +72,22 @@ void Reserve::probe(Output out) {
   step_ = ReservePhase::probing;
 }
 
-void Reserve::monitor_free_space(Instant now, bool enabled, u64 directory_bytes_used, Output out) {
+void Reserve::expire_space_probe(Instant now) {
   if (last_space_probe_.found_space_low && now >= last_space_probe_.expires_at) {
     last_space_probe_ = {};
   }
-  if (!enabled || last_space_probe_.found_space_low || released_ || bytes_ == 0 ||
-      !operations_.empty()) {
-    return;
+}
+
+bool Reserve::is_space_probe_due(u64 directory_bytes_used) const {
+  if (last_space_probe_.found_space_low || released_ || bytes_ == 0 || !operations_.empty()) {
+    return false;
   }
-  if (last_space_probe_.directory_bytes_used != 0 &&
-      std::max(directory_bytes_used, last_space_probe_.directory_bytes_used) -
-              std::min(directory_bytes_used, last_space_probe_.directory_bytes_used) <
-          bytes_) {
-    return;
-  }
+  const u64 before = last_space_probe_.directory_bytes_used;
+  return before == 0 ||
+         std::max(directory_bytes_used, before) - std::min(directory_bytes_used, before) >= bytes_;
+}
+
+void Reserve::start_space_probe(Instant now, u64 directory_bytes_used, Output out) {
   last_space_probe_ = {.operation = probe_free_space(4 * bytes_, out),
                        .directory_bytes_used = directory_bytes_used,
                        .expires_at = now + kLowSpaceDuration};

@@ -35,13 +35,16 @@ class Reserve {
   /// released reserve has just failed.
   bool make_progress(Instant now, Output out);
   [[nodiscard]] Instant deadline() const {
+    if (step_ == ReservePhase::no_space) return Instant{0};
     return step_ == ReservePhase::waiting ? retry_at_ : kNever;
   }
 
-  /// Probes the free space, to notice early that the disk is filling up. Does nothing unless
-  /// `enabled`. Probes again each time `directory_bytes_used` has changed by the size of the
-  /// reserve.
-  void monitor_free_space(Instant now, bool enabled, u64 directory_bytes_used, Output out);
+  /// Probes the free space, to notice early that the disk is filling up.
+  void start_space_probe(Instant now, u64 directory_bytes_used, Output out);
+  /// Whether to probe again: `directory_bytes_used` has changed by the size of the reserve.
+  [[nodiscard]] bool is_space_probe_due(u64 directory_bytes_used) const;
+  /// Forgets after a second that space was low.
+  void expire_space_probe(Instant now);
   /// Whether a probe in the last second found less free space than four times the reserve.
   [[nodiscard]] bool is_space_low() const { return last_space_probe_.found_space_low; }
 
@@ -74,7 +77,7 @@ class Reserve {
   u64 awaited_disk_operation_ = 0;
   std::vector<u64> operations_;              // sequence numbers in flight
   std::vector<FileId> stale_reserve_files_;  // leftover reserve files to remove
-  FreeSpaceProbe last_space_probe_;          // the latest probe of monitor_free_space()
+  FreeSpaceProbe last_space_probe_;          // the latest probe of start_space_probe()
   SNOWFLK_STATE(step_, target_reserve_bytes_, bytes_, attempted_reserve_bytes_, released_,
                 disk_full_unconfirmed_, retry_at_, awaited_disk_operation_, operations_,
                 stale_reserve_files_, last_space_probe_);

@@ -54,7 +54,17 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     recovered_derived_records_ = std::vector<bitcask::DurableDerivedRecord>{};
     next_recovered_record_index_ = 0;
   }
-  if (index > last || value_loader_.has_multiple_reads_pending()) return std::nullopt;
+  if (index > last) return std::nullopt;
+  auto entry = apply_entry(index, last, log, store, out);
+  awaits_read_ = !entry;
+  return entry;
+}
+
+/// Returns nullopt if the entry waits for disk reads.
+std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last,
+                                                 const raft::Log& log, bitcask::Store& store,
+                                                 bitcask::Output out) {
+  if (value_loader_.has_multiple_reads_pending()) return std::nullopt;
   if (value_loader_.is_reading() && !store.payload(index)) {
     return std::nullopt;  // Wait for the value.
   }
@@ -139,6 +149,7 @@ machine::PayloadLocation Applier::locate_payload(LogIndex index, u32 size,
 bitcask::ReadStatus Applier::on_read(bitcask::DiskReadId id,
                                      std::expected<Bytes, bitcask::DiskError> bytes,
                                      const bitcask::Store& store, bitcask::Output out) {
+  awaits_read_ = false;
   const bitcask::ReadStatus payload = read_ahead_.on_read(id, bytes, store, out);
   if (payload == bitcask::ReadStatus::corruption) {
     corrupt_record_location_ = read_ahead_.corrupt_location();

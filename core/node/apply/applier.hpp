@@ -53,6 +53,8 @@ class Applier {
   /// REQUIRES: last <= store.durable_index(), and all entries up to `last` are committed.
   std::optional<AppliedEntry> next(LogIndex last, const raft::Log& log, bitcask::Store& store,
                                    bitcask::Output out);
+  /// Whether next() would apply an entry or start a disk read.
+  [[nodiscard]] bool has_work(LogIndex last) const { return applied() < last && !awaits_read_; }
   /// Handles a completed disk read. Returns `unrelated_read` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
@@ -73,6 +75,8 @@ class Applier {
   [[nodiscard]] machine::Replica& replica() { return replica_; }
 
  private:
+  std::optional<AppliedEntry> apply_entry(LogIndex index, LogIndex last, const raft::Log& log,
+                                          bitcask::Store& store, bitcask::Output out);
   machine::ApplyStatus apply_command(const machine::EntryMetadata& head, u32 size, Bytes payload,
                                      bitcask::Store& store, bitcask::Output out);
   machine::PayloadLocation locate_payload(LogIndex index, u32 size, const bitcask::Store& store);
@@ -86,6 +90,7 @@ class Applier {
       recovered_derived_records_;  // see start(); sorted by log index
   std::size_t next_recovered_record_index_ = 0;
   bool has_peers_ = false;
+  bool awaits_read_ = false;  // the next entry needs a disk read that is in flight
 
   // Scratch buffers, reused across entries.
   std::vector<std::byte> reply_;
@@ -93,7 +98,7 @@ class Applier {
   std::optional<machine::AdminCommand> admin_command_;
   SNOWFLK_STATE(replica_, SNOWFLK_NOT_STATE(version_), read_ahead_, value_loader_,
                 corrupt_record_location_, recovered_derived_records_, next_recovered_record_index_,
-                has_peers_, SNOWFLK_NOT_STATE(reply_, derived_, admin_command_));
+                has_peers_, awaits_read_, SNOWFLK_NOT_STATE(reply_, derived_, admin_command_));
 };
 
 }  // namespace snowflk::node

@@ -11,12 +11,6 @@ namespace {
 /// The log counts as full if it cannot take this many payload bytes.
 constexpr u64 kMinFreeLogBytes = 4096;
 
-bool has_append_capacity(const Context& context, u64 bytes) {
-  const bool fits = context.store.can_append(bytes);
-  SNOWFLK_MAYBE(fits);
-  return fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
-}
-
 }  // namespace
 
 void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile> files) {
@@ -71,6 +65,7 @@ void DiskHealth::on_no_space(const Context& context) {
 bool DiskHealth::poll_free_space(const Context& context, bool reserve_is_needed) {
   SNOWFLK_ASSERT(!reserve_is_needed || is_full());
   if (!context.options.reserves) return false;
+  reserve_.expire_space_probe(context.now);
   const bool still_full = !reserve_is_needed && reserve_.make_progress(context.now, context.out());
   if (is_full() != disk_full_state_.has_value()) {
     context.emit(DiskFullChanged{.full = is_full()});
@@ -106,17 +101,21 @@ std::optional<raft::StepDownReason> DiskHealth::check_for_stall(const Context& c
   write_stall_detector_.observe(context.now, has_pending, durable);
   read_stall_detector_.observe(context.now, disk_reads_completed_ < disk_reads_started_,
                                disk_reads_completed_);
-  const bool full = out_of_space(context);
   // Keep tracking the rejected append after its request is gone: the request may time out before
   // the stall is detected.
-  if (!full && rejected_append_bytes_ != 0 &&
-      has_append_capacity(context, rejected_append_bytes_)) {
-    rejected_append_bytes_ = 0;
-  }
-  if (!context.is_leader() || context.is_only_voter() || !is_full_or_stalled(context)) {
-    return std::nullopt;
-  }
-  return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
+  if (rejected_append_fits(context)) rejected_append_bytes_ = 0;
+  if (!must_step_down(context)) return std::nullopt;
+  return out_of_space(context) ? raft::StepDownReason::disk_full
+                               : raft::StepDownReason::disk_stalled;
+}
+
+bool DiskHealth::rejected_append_fits(const Context& context) const {
+  return rejected_append_bytes_ != 0 && !out_of_space(context) &&
+         has_append_capacity(context, rejected_append_bytes_);
+}
+
+bool DiskHealth::must_step_down(const Context& context) const {
+  return context.is_leader() && !context.is_only_voter() && is_full_or_stalled(context);
 }
 
 // ---- Elections ---------------------------------------------------------------------------------
@@ -183,6 +182,12 @@ bool DiskHealth::uncommitted_exceeds_quota(const Context& context) const {
   const bool should_count_padding = is_full() || context.peers().any_disk_is_full(context.now);
   const u64 padding = should_count_padding ? entries * bitcask::kBlockBytes : 0;
   return context.raft->uncommitted_bytes() + padding > reserve_.bytes() / 4;
+}
+
+bool DiskHealth::has_append_capacity(const Context& context, u64 bytes) {
+  const bool fits = context.store.can_append(bytes);
+  SNOWFLK_MAYBE(fits);
+  return fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
 }
 
 bool DiskHealth::has_space(const Context& context, u64 bytes) {

@@ -58,14 +58,22 @@ class DiskHealth {
   void reallocate_reserve(const Context& context) {
     reserve_.make_progress(context.now, context.out());
   }
-  /// Probes the remaining free space while the node retains files for followers.
-  void monitor_free_space(const Context& context, bool retains_files, u64 file_bytes) {
-    reserve_.monitor_free_space(context.now, retains_files, file_bytes, context.out());
+  /// Whether the files, which take `file_bytes`, have changed enough to probe the free space again.
+  [[nodiscard]] bool is_space_probe_due(u64 file_bytes) const {
+    return reserve_.is_space_probe_due(file_bytes);
+  }
+  void probe_free_space(const Context& context, u64 file_bytes) {
+    reserve_.start_space_probe(context.now, file_bytes, context.out());
   }
   /// Tracks disk progress. Returns a reason if the leader must step down.
   [[nodiscard]] std::optional<raft::StepDownReason> check_for_stall(const Context& context);
+  /// Whether check_for_stall() would do something now.
+  [[nodiscard]] bool has_work(const Context& context) const {
+    return rejected_append_fits(context) || must_step_down(context);
+  }
+  [[nodiscard]] Instant reserve_deadline() const { return reserve_.deadline(); }
   [[nodiscard]] Instant deadline(bool reserve_in_use) const {
-    return std::min(reserve_in_use ? kNever : reserve_.deadline(),
+    return std::min(reserve_in_use ? kNever : reserve_deadline(),
                     disk_full_state_ ? disk_full_state_->next_broadcast_at : kNever);
   }
 
@@ -93,11 +101,10 @@ class DiskHealth {
   /// Whether the uncommitted entries take more than a quarter of the disk space reserve, so that a
   /// leader must wait for commits before it appends more.
   [[nodiscard]] bool uncommitted_exceeds_quota(const Context& context) const;
-  /// Whether a leader can append `bytes` bytes now. Records the size of an append that does not
-  /// fit.
+  /// Whether a leader can append `bytes` bytes now.
+  [[nodiscard]] static bool has_append_capacity(const Context& context, u64 bytes);
+  /// Like has_append_capacity(), but records the size of an append that does not fit.
   bool has_space(const Context& context, u64 bytes);
-  /// Whether a rejected append is still waiting for space in the log.
-  [[nodiscard]] bool awaits_space() const { return rejected_append_bytes_ != 0; }
   /// Whether a follower can accept `count` entries totalling `bytes` bytes.
   bool accepts_entries(const Context& context, u32 count, u64 bytes);
   /// Whether a follower with a full disk has spent the share of its reserved space that new entries
@@ -121,6 +128,8 @@ class DiskHealth {
   };
 
   void broadcast_disk_status(const Context& context);
+  [[nodiscard]] bool rejected_append_fits(const Context& context) const;
+  [[nodiscard]] bool must_step_down(const Context& context) const;
   [[nodiscard]] bool is_newly_full(const Context& context) const;
   [[nodiscard]] bool can_yield_leadership(const Context& context) const;
 

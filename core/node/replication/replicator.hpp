@@ -62,6 +62,7 @@ class Replicator {
 
   ReadResult on_read(const Context& context, const ReadDone& input);
   [[nodiscard]] LogClock& clock() { return clock_; }
+  [[nodiscard]] const LogClock& clock() const { return clock_; }
 
   void check_invariants(const Context& context) const {
     // The store has Raft's term, vote and entries: in memory, in flight or durable.

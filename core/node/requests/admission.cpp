@@ -204,7 +204,7 @@ std::optional<Requests::AdmitResult> Requests::apply_backpressure(const Dependen
     return AdmitResult::done;
   }
   if (deps.disk.uncommitted_exceeds_quota(context)) return AdmitResult::wait;
-  if (!deps.disk.has_space(context, command.size())) return AdmitResult::wait;
+  if (!has_space(deps, command.size())) return AdmitResult::wait;
   if (forwards_.would_reorder(origin, context.options.self, 0)) return AdmitResult::wait;
   return std::nullopt;
 }

@@ -65,7 +65,7 @@ Requests::AdmitResult Requests::change_members(const Dependencies& deps, const O
   }
   const auto next = deps.membership.configuration_after_changes(changes);
   if (!next) return refuse(next.error());
-  if (!deps.disk.has_space(context, next->encoded_bytes())) return AdmitResult::wait;
+  if (!has_space(deps, next->encoded_bytes())) return AdmitResult::wait;
   raft::Output& output = deps.replicator.raft_output();
   if (checks_reachability(context.options) && !deps.raft->refusal_of(context.now, *next)) {
     const auto is_connected = [&](NodeId member) {

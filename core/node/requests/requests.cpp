@@ -71,6 +71,9 @@ ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
 void Requests::make_progress(const Dependencies& deps) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
+  polled_leadership_ = Leadership::of(context);
+  blocked_append_bytes_.reset();
+  propose_type_upgrade(deps);
   if (deps.membership.directories().is_removed() && !context.is_leader()) {
     // A removed node receives no more entries, so its pending reads could never complete.
     reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
@@ -91,6 +94,19 @@ void Requests::make_progress(const Dependencies& deps) {
   });
   if (parked_requests_.empty()) write_input_verifier_.end();
   append_time_tick_if_due(deps);
+}
+
+bool Requests::has_work(const Context& context) const {
+  if (polled_leadership_ != Leadership::of(context)) return true;
+  if (reads_.is_read_index_round_due() && !context.raft->leader().nobody()) return true;
+  return blocked_append_bytes_ && DiskHealth::has_append_capacity(context, *blocked_append_bytes_);
+}
+
+/// Whether the leader can append `bytes` bytes now. If not, has_work() reports when it can.
+bool Requests::has_space(const Dependencies& deps, u64 bytes) {
+  if (deps.disk.has_space(deps.context, bytes)) return true;
+  blocked_append_bytes_ = std::min(blocked_append_bytes_.value_or(bytes), bytes);
+  return false;
 }
 
 void Requests::request_read_index(const Dependencies& deps) {

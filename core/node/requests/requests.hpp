@@ -51,10 +51,10 @@ class Requests {
   /// Proposes the entry that activates protocol version `version`. REQUIRES: the node is the
   /// leader.
   void propose_version(const Dependencies& deps, u16 version);
-  /// Proposes a switch to a newer version of the user-defined type, if all members support one.
-  void propose_type_upgrade(const Dependencies& deps);
   /// Requests a read index if needed, executes ready reads and retries parked requests.
   void make_progress(const Dependencies& deps);
+  /// Whether make_progress() would do something now.
+  [[nodiscard]] bool has_work(const Context& context) const;
   /// Fails the requests whose deadline is at or before `time`. Pass kNever to fail all.
   void expire(const Dependencies& deps, Instant time);
   /// Replies "outcome unknown" to the proposals whose deadline is at or before `time`.
@@ -63,10 +63,6 @@ class Requests {
   [[nodiscard]] Instant next_request_timeout() const {
     return std::min(
         {parked_requests_.deadline(), forwards_.deadline(), reads_.next_request_timeout()});
-  }
-  /// Whether reads are waiting for a ReadIndex round that could start now.
-  [[nodiscard]] bool needs_read_index_round(const Context& context) const {
-    return reads_.is_read_index_round_due() && !context.raft->leader().nobody();
   }
   [[nodiscard]] Instant deadline() const {
     return std::min({parked_requests_.deadline(), forwards_.deadline(), proposals_.deadline(),
@@ -95,6 +91,16 @@ class Requests {
 
  private:
   enum class AdmitResult : u8 { done, wait };
+  /// The part of Raft's state that decides where a request goes and which quorum it needs.
+  struct Leadership {
+    bool is_leader = false;
+    LogIndex configuration_index;
+    static Leadership of(const Context& context) {
+      return {context.is_leader(), context.raft->configuration_index()};
+    }
+    friend bool operator==(const Leadership&, const Leadership&) = default;
+    SNOWFLK_STATE(is_leader, configuration_index);
+  };
 
   // admission.cpp
   AdmitResult admit(const Dependencies& deps, const Origin& origin, Bytes command);
@@ -122,6 +128,7 @@ class Requests {
   std::optional<AdmitResult> check_clock_lag(const Dependencies& deps, const Origin& origin,
                                              const machine::CommandInfo& command_info);
   // type_switch.cpp
+  void propose_type_upgrade(const Dependencies& deps);
   std::optional<AdmitResult> check_type_version(const Dependencies& deps, const Origin& origin,
                                                 Bytes command,
                                                 const machine::CommandInfo& command_info);
@@ -132,6 +139,7 @@ class Requests {
   // requests.cpp
   void park(const Context& context, const Origin& origin, Bytes command);
   void request_read_index(const Dependencies& deps);
+  bool has_space(const Dependencies& deps, u64 bytes);
 
   Proposals proposals_;
   ForwardedCommands forwards_;
@@ -144,9 +152,11 @@ class Requests {
   Instant next_log_tick_at_ = kNever;
   Instant retry_at_ = kNever;  // when to retry the first parked request
   ReachabilityProbe reachability_probe_;
+  Leadership polled_leadership_;             // as the last make_progress() found it
+  std::optional<u64> blocked_append_bytes_;  // the smallest append for which it found no space
   SNOWFLK_STATE(proposals_, forwards_, parked_requests_, reads_, write_input_verifier_,
                 is_forwarding_paused_, read_id_counter_, next_log_tick_at_, retry_at_,
-                reachability_probe_);
+                reachability_probe_, polled_leadership_, blocked_append_bytes_);
 };
 
 }  // namespace snowflk::node

@@ -26,7 +26,7 @@ bool Requests::append_time_tick(const Dependencies& deps) {
   if (!context.raft->transferee().nobody() || deps.disk.uncommitted_exceeds_quota(context)) {
     return false;
   }
-  if (!deps.disk.has_space(context, 0)) return false;
+  if (!has_space(deps, 0)) return false;
   propose(deps, Origin{}, raft::EntryKind::no_op, Bytes{});
   return true;
 }

@@ -4,6 +4,7 @@
 
 namespace snowflk::node {
 
+/// Proposes a switch to a newer version of the user-defined type, if all members support one.
 void Requests::propose_type_upgrade(const Dependencies& deps) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
@@ -11,7 +12,7 @@ void Requests::propose_type_upgrade(const Dependencies& deps) {
   if (!versions.is_upgrade_due(context)) return;
   if (!deps.replicator.clock().is_synchronized(context)) return;
   if (deps.membership.versions().needed() < machine::kNodeCommandsMinVersion) return;
-  if (!deps.disk.has_space(context, machine::TypeSwitch{}.encoded().size())) return;
+  if (!has_space(deps, machine::TypeSwitch{}.encoded().size())) return;
   if (const auto type_switch = versions.take_pending_upgrade(context)) {
     propose(deps, Origin{}, raft::EntryKind::command, type_switch->encoded());
   }

@@ -48,10 +48,7 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
   };
   rebuild_requests_.expire(context.now, context.term());
   if (context.is_leader()) check_lagging_followers(context, membership, node_status);
-  if (sender_.active() &&
-      !should_send_snapshot(context, node_status, sender_.to(), sender_.index())) {
-    sender_.end(context.store);
-  }
+  if (is_transfer_obsolete(context, node_status)) sender_.end(context.store);
   if (sender_.active() && sender_.has_timed_out(context.now, context.options.election_timeout_max *
                                                                  kSilentFollowerElectionTimeouts)) {
     abort_snapshot_send(context, SnapshotAbortReason::silent);
@@ -61,21 +58,34 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
        !should_send_snapshot(context, node_status, refused_install_.peer, snapshot))) {
     refused_install_ = {};  // The install is possible now, or is not needed any more.
   }
-  if (context.is_leader() && !sender_.active() && node_status.has_snapshot &&
-      refused_install_.index != snapshot) {
-    begin_snapshot_send(context, membership, node_status);
+  if (const NodeId next = next_recipient(context, node_status); !next.nobody()) {
+    last_snapshot_recipient_ = next;
+    sender_.begin(next, membership.directories().own(), context.now, context.store);
   }
   if (sender_.active()) send_chunk(context, can_split_state());
+  update_extra_retained_segments(context.store);
 }
 
-/// Serves followers round-robin, so that an unresponsive one cannot starve the others.
-void CatchUp::begin_snapshot_send(const Context& context, const Membership& membership,
-                                  const NodeStatus& node_status) {
-  SNOWFLK_ASSERT(context.is_leader());
-  SNOWFLK_ASSERT(node_status.has_snapshot);
+bool CatchUp::has_work(const Context& context, const NodeStatus& node_status) const {
+  return is_transfer_obsolete(context, node_status) ||
+         !next_recipient(context, node_status).nobody();
+}
+
+bool CatchUp::is_transfer_obsolete(const Context& context, const NodeStatus& node_status) const {
+  return sender_.active() &&
+         !should_send_snapshot(context, node_status, sender_.to(), sender_.index());
+}
+
+/// The follower to which a transfer can begin now, if any. Serves followers round-robin, so that an
+/// unresponsive one cannot starve the others.
+NodeId CatchUp::next_recipient(const Context& context, const NodeStatus& node_status) const {
+  if (!context.is_leader() || sender_.active() || !node_status.has_snapshot ||
+      refused_install_.index == context.store.snapshot()) {
+    return {};
+  }
   const auto awaits_snapshot = [&](NodeId voter) {
-    if (context.peers().epoch(voter) == 0) return false;
     if (!should_send_snapshot(context, node_status, voter, context.store.snapshot())) return false;
+    if (context.peers().epoch(voter) == 0) return false;
     const Duration silence = context.now - context.raft->progress(voter).last_contact;
     const bool is_responsive = rebuild_requests_.required_index_for(voter) != LogIndex{} ||
                                silence < context.options.election_timeout_max * 2;
@@ -84,11 +94,10 @@ void CatchUp::begin_snapshot_send(const Context& context, const Membership& memb
   };
   const auto& voters = context.members.ids();
   const auto after = std::ranges::upper_bound(voters, last_snapshot_recipient_);
-  auto next = std::find_if(after, voters.end(), awaits_snapshot);
-  if (next == voters.end()) next = std::find_if(voters.begin(), after, awaits_snapshot);
-  if (next == voters.end() || !awaits_snapshot(*next)) return;
-  last_snapshot_recipient_ = *next;
-  sender_.begin(*next, membership.directories().own(), context.now, context.store);
+  const auto later = std::find_if(after, voters.end(), awaits_snapshot);
+  if (later != voters.end()) return *later;
+  const auto earlier = std::find_if(voters.begin(), after, awaits_snapshot);
+  return earlier != after ? *earlier : NodeId{};
 }
 
 /// `can_split_state` is true if all members accept a large state split across several chunks.

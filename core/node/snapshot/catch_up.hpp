@@ -36,10 +36,12 @@ class CatchUp {
   /// Returns the highest index that may be compacted.
   [[nodiscard]] LogIndex retain_log_after(const Context& context,
                                           const DiskSpace& disk_space) const;
-  /// Whether files are retained only for followers. Call in every step, before
-  /// `enforce_retention_limit()`.
-  bool retains_files(const Context& context, const DiskSpace& disk_space);
-  /// Aborts the snapshot transfer if it pins too much log or disk space.
+  /// Whether files are retained only for followers.
+  [[nodiscard]] bool retains_files(const Context& context, const DiskSpace& disk_space) const;
+  /// Whether the snapshot transfer pins too much log or disk space.
+  [[nodiscard]] bool exceeds_retention_limit(const Context& context,
+                                             const DiskSpace& disk_space) const;
+  /// Aborts the snapshot transfer if so.
   void enforce_retention_limit(const Context& context, const DiskSpace& disk_space);
   /// Called when compaction is idle, which means that an aborted transfer's files have been
   /// removed.
@@ -50,6 +52,8 @@ class CatchUp {
   /// Starts, advances or ends a snapshot transfer.
   void make_progress(const Context& context, const Membership& membership,
                      const NodeStatus& node_status);
+  /// Whether make_progress() would start or end a transfer now.
+  [[nodiscard]] bool has_work(const Context& context, const NodeStatus& node_status) const;
   /// Returns whether the follower has installed the snapshot. The caller then tells Raft.
   [[nodiscard]] bool on_reply(const Context& context, NodeId from,
                               const wire::InstallSnapshotReply& reply);
@@ -86,8 +90,10 @@ class CatchUp {
                                         LogIndex index) const;
   [[nodiscard]] bool should_send_snapshot(const Context& context, const NodeStatus& node_status,
                                           NodeId voter, LogIndex snapshot) const;
-  void begin_snapshot_send(const Context& context, const Membership& membership,
-                           const NodeStatus& node_status);
+  void update_extra_retained_segments(const bitcask::Store& store);
+  [[nodiscard]] bool is_transfer_obsolete(const Context& context,
+                                          const NodeStatus& node_status) const;
+  [[nodiscard]] NodeId next_recipient(const Context& context, const NodeStatus& node_status) const;
   void send_chunk(const Context& context, bool can_split_state);
   void abort_snapshot_send(const Context& context, SnapshotAbortReason why);
   void check_lagging_followers(const Context& context, const Membership& membership,

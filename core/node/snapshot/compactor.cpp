@@ -71,6 +71,7 @@ void Compactor::cancel() {
   snapshots_at_last_merge_ = 0;
   compactable_index_ = {};
   manual_compaction_stage_ = ManualCompaction::none;
+  is_mid_task_ = false;
   hint_copies_.abandon_work();
 }
 
@@ -95,7 +96,7 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   if (snapshot_is_due(context, membership, node_status, retention) && store.can_edit_manifest()) {
     snapshotter_.begin(records, store, disk_space / 16);
   }
-  outcome.has_more_work = snapshotter_.make_progress(context.now, retention, records, store, out);
+  is_mid_task_ = snapshotter_.make_progress(context.now, retention, records, store, out);
   if (snapshotter_.needs_freeze() && !merger_.is_partly_relocated()) {
     const u64 obsolete_files = merger_.ready().obsolete_inputs.size();
     if (obsolete_files != 0) context.emit(FilesMerged{.files = obsolete_files});
@@ -103,17 +104,14 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
                         snapshot_state(context, membership, node_status.last_timestamp),
                         merger_.take_results(), records, store);
   }
-  // Only segments that a snapshot has removed from the Raft log can be merged.
-  const bool idle = !is_merging() && snapshotter_.step() == bitcask::SnapshotStep::idle &&
-                    store.can_edit_manifest();
-  const ManualCompaction previous_stage = manual_compaction_stage_;
-  if (idle) begin_merge_if_due(context, node_status.disk_space.is_full, disk_space);
-  const bool was_merging = is_merging();
-  if (merger_.make_progress(context.now, records, store, out)) outcome.has_more_work = true;
-  // A merge's output takes effect only with the next snapshot.
-  if ((was_merging && !is_merging()) || manual_compaction_stage_ != previous_stage) {
-    outcome.has_more_work = true;
+  const bool idle = can_begin_merge(store);
+  if (idle && is_manual_stage_done(store)) advance_manual_stage();
+  if (idle && merge_is_due(context)) {
+    snapshots_at_last_merge_ = store.snapshots();
+    merger_.begin(records, store, is_merging_manually() || node_status.disk_space.is_full,
+                  disk_space / 4 * 3);
   }
+  if (merger_.make_progress(context.now, records, store, out)) is_mid_task_ = true;
   if (context.options.copies_hints) {
     hint_copies_.make_progress(node_status.files,
                                !node_status.disk_space.is_full && !snapshotter_.has_corrupt_hints(),
@@ -125,6 +123,15 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   context.emit(SnapshotTaken{.index = store.snapshot(), .floor = store.floor()});
   outcome.took_snapshot = true;
   return outcome;
+}
+
+bool Compactor::has_work(const Context& context, const Membership& membership,
+                         const NodeStatus& node_status) const {
+  const bitcask::Store& store = context.store;
+  if (is_mid_task_) return true;
+  if (!store.can_edit_manifest()) return false;
+  if (can_begin_merge(store) && (is_manual_stage_done(store) || merge_is_due(context))) return true;
+  return snapshot_is_due(context, membership, node_status, log_retention(context, node_status));
 }
 
 /// Returns how much log to retain so that followers can catch up without a snapshot.
@@ -192,26 +199,37 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
          applied - store.snapshot() >= bounds.snapshot_entries_max;
 }
 
-void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 disk_space) {
-  SNOWFLK_ASSERT(!is_merging());
-  SNOWFLK_ASSERT(snapshotter_.step() == bitcask::SnapshotStep::idle);
-  SNOWFLK_ASSERT(context.store.can_edit_manifest());
-  const bitcask::Store& store = context.store;
-  if (manual_compaction_stage_ == ManualCompaction::snapshot &&
-      store.snapshot() >= manual_compaction_index_) {
-    manual_compaction_stage_ = ManualCompaction::merge;
-    snapshots_at_last_merge_ = UINT64_MAX;
-  } else if (manual_compaction_stage_ == ManualCompaction::merge &&
-             snapshots_at_last_merge_ == store.snapshots() && merger_.ready().empty()) {
-    manual_compaction_stage_ = ManualCompaction::none;  // The last merge has found nothing to do.
+/// Only segments that a snapshot has removed from the Raft log can be merged.
+bool Compactor::can_begin_merge(const bitcask::Store& store) const {
+  return !is_merging() && snapshotter_.step() == bitcask::SnapshotStep::idle &&
+         store.can_edit_manifest();
+}
+
+/// Whether compact_all() has finished its current stage. REQUIRES: can_begin_merge().
+bool Compactor::is_manual_stage_done(const bitcask::Store& store) const {
+  if (manual_compaction_stage_ == ManualCompaction::snapshot) {
+    return store.snapshot() >= manual_compaction_index_;
   }
-  if (context.options.compacts_on_request && !is_compacting_manually()) return;
+  // The last merge has found nothing to do.
+  return is_merging_manually() && snapshots_at_last_merge_ == store.snapshots() &&
+         merger_.ready().empty();
+}
+
+void Compactor::advance_manual_stage() {
+  if (is_merging_manually()) {
+    manual_compaction_stage_ = ManualCompaction::none;
+    return;
+  }
+  manual_compaction_stage_ = ManualCompaction::merge;
+  snapshots_at_last_merge_ = UINT64_MAX;
+}
+
+bool Compactor::merge_is_due(const Context& context) const {
+  if (context.options.compacts_on_request && !is_compacting_manually()) return false;
   // Deletions create garbage but too little log to trigger a snapshot, so also check when idle.
-  const bool has_garbage = store.is_log_idle() && merger_.needs_remeasuring(context.records());
-  if (snapshots_at_last_merge_ == store.snapshots() && !has_garbage) return;
-  snapshots_at_last_merge_ = store.snapshots();
-  merger_.begin(context.records(), store,
-                manual_compaction_stage_ == ManualCompaction::merge || is_full, disk_space / 4 * 3);
+  const bool has_garbage =
+      context.store.is_log_idle() && merger_.needs_remeasuring(context.records());
+  return snapshots_at_last_merge_ != context.store.snapshots() || has_garbage;
 }
 
 void Compactor::compact_all(const Context& context, const Membership& membership) {

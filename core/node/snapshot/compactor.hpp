@@ -26,7 +26,6 @@ class Compactor {
     std::span<const bitcask::FoundFile> files;
   };
   struct Outcome {
-    bool has_more_work = false;    // poll again immediately
     bool compaction_idle = false;  // no snapshot or merge is running or due
     bool took_snapshot = false;    // the log was compacted up to the store's floor()
   };
@@ -41,6 +40,9 @@ class Compactor {
   /// Does a bounded amount of work. REQUIRES: the node is running, and `Options::compacts` is set.
   [[nodiscard]] Outcome make_progress(const Context& context, const Membership& membership,
                                       const NodeStatus& node_status);
+  /// Whether make_progress() would do something now.
+  [[nodiscard]] bool has_work(const Context& context, const Membership& membership,
+                              const NodeStatus& node_status) const;
   /// Takes a snapshot soon, and then merges every file with dead records.
   void compact_all(const Context& context, const Membership& membership);
   /// Allows the log to be compacted up to `up_to`; see `Compact::up_to`.
@@ -107,20 +109,27 @@ class Compactor {
   [[nodiscard]] bool snapshot_is_due(const Context& context, const Membership& membership,
                                      const NodeStatus& node_status,
                                      const bitcask::Snapshotter::LogRetention& retention) const;
-  void begin_merge_if_due(const Context& context, bool is_full, u64 disk_space);
+  [[nodiscard]] bool can_begin_merge(const bitcask::Store& store) const;
+  [[nodiscard]] bool merge_is_due(const Context& context) const;
+  [[nodiscard]] bool is_merging_manually() const {
+    return manual_compaction_stage_ == ManualCompaction::merge;
+  }
+  [[nodiscard]] bool is_manual_stage_done(const bitcask::Store& store) const;
+  void advance_manual_stage();
 
   bitcask::Snapshotter snapshotter_;
   bitcask::Merger merger_;
   bitcask::HintCopies hint_copies_;
+  bool is_mid_task_ = false;  // a snapshot or merge can continue without waiting for the disk
   u64 snapshots_at_last_merge_ = 0;  // snapshot count when the last merge started
   u64 reported_snapshots_ = 0;
   ManualCompaction manual_compaction_stage_ = ManualCompaction::none;
   LogIndex manual_compaction_index_;  // applied index when compact_all() was called
   LogIndex compactable_index_;        // highest index passed to allow_log_compaction()
   Instant retain_for_repairs_until_;
-  SNOWFLK_STATE(snapshotter_, merger_, hint_copies_, snapshots_at_last_merge_, reported_snapshots_,
-                manual_compaction_stage_, manual_compaction_index_, compactable_index_,
-                retain_for_repairs_until_);
+  SNOWFLK_STATE(snapshotter_, merger_, hint_copies_, is_mid_task_, snapshots_at_last_merge_,
+                reported_snapshots_, manual_compaction_stage_, manual_compaction_index_,
+                compactable_index_, retain_for_repairs_until_);
 };
 
 }  // namespace snowflk::node

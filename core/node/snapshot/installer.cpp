@@ -105,14 +105,11 @@ void Installer::resume(const Context& context) {
   if (found) receiver_.resume(*found);
 }
 
-bool Installer::make_progress(const Context& context, Term term) {
+void Installer::make_progress(const Context& context, Term term) {
   SNOWFLK_ASSERT(is_active() && !is_installing());
   const bool is_obsolete = context.raft && context.has_entry(receiver_.index(), receiver_.term());
-  if (is_obsolete && receiver_.can_discard_transfer()) {
-    receiver_.drop(context.store);
-    return false;
-  }
-  const bool has_more_work = receiver_.make_progress(context.now, context.store, context.out());
+  if (is_obsolete && receiver_.can_discard_transfer()) return receiver_.drop(context.store);
+  is_mid_write_ = receiver_.make_progress(context.now, context.store, context.out());
   if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !is_obsolete) {
     context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});
     receiver_.begin_install();
@@ -123,7 +120,6 @@ bool Installer::make_progress(const Context& context, Term term) {
                                             .next_part = receiver_.next_part(),
                                             .installed = false});
   }
-  return has_more_work;
 }
 
 void Installer::install(const Context& context) const {

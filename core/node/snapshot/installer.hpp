@@ -56,9 +56,11 @@ class Installer {
 
   /// Advances the search begun by start(). Must be called before `make_progress()`.
   void resume(const Context& context);
-  /// Writes received data and requests the next chunk, using `term` in the reply. Returns true if
-  /// more work is ready. If is_installing() is true afterwards, the node must leave Raft.
-  [[nodiscard]] bool make_progress(const Context& context, Term term);
+  /// Writes received data and requests the next chunk, using `term` in the reply. If
+  /// is_installing() is true afterwards, the node must leave Raft.
+  void make_progress(const Context& context, Term term);
+  /// Whether make_progress() would do something now.
+  [[nodiscard]] bool has_work() const { return is_active() && is_mid_write_; }
   /// Switches the store to the snapshot. REQUIRES: is_installing(), and the store is quiescent.
   void install(const Context& context) const;
 
@@ -91,7 +93,9 @@ class Installer {
   CheckpointSearch checkpoint_search_;
   OutOfSpaceTimer out_of_space_timer_;
   RefusedInstall refused_install_;
-  SNOWFLK_STATE(receiver_, checkpoint_search_, out_of_space_timer_, refused_install_);
+  bool is_mid_write_ = false;  // the receiver can continue without waiting for the disk
+  SNOWFLK_STATE(receiver_, checkpoint_search_, out_of_space_timer_, refused_install_,
+                is_mid_write_);
 };
 
 }  // namespace snowflk::node

@@ -61,10 +61,13 @@ LogIndex CatchUp::retain_log_after(const Context& context, const DiskSpace& disk
   return after;
 }
 
-bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space) {
-  const bitcask::Store& store = context.store;
+void CatchUp::update_extra_retained_segments(const bitcask::Store& store) {
   if (sender_.active()) extra_retained_segments_ = sender_.bytes() / store.segment_bytes();
   extra_retained_segments_ = std::min(extra_retained_segments_, store.sealed_segments());
+}
+
+bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space) const {
+  const bitcask::Store& store = context.store;
   if (sender_.active()) return true;
   return store.sealed_segments() > 2 &&
          sealed_segments_after(store, retain_log_after(context, disk_space)) >=
@@ -74,18 +77,22 @@ bool CatchUp::retains_files(const Context& context, const DiskSpace& disk_space)
 /// The log after the snapshot is retained during a transfer, or the follower would need one
 /// snapshot after another. If it grows by more than the snapshot's size, the follower cannot keep
 /// up with the write rate.
-void CatchUp::enforce_retention_limit(const Context& context, const DiskSpace& disk_space) {
-  if (!sender_.active()) return;
+bool CatchUp::exceeds_retention_limit(const Context& context, const DiskSpace& disk_space) const {
+  if (!sender_.active() || context.options.compacts_on_request) return false;
   const bool is_compaction_overdue =
       lagging_followers_.is_compaction_overdue(context.now, context.store.is_log_idle());
   if (is_compaction_overdue && !context.store.has_pinned_obsolete_files()) {
-    return;  // Aborting the transfer would free no disk space.
+    return false;  // Aborting the transfer would free no disk space.
   }
-  if (!may_keep_log_after(context, disk_space, sender_.index()) ||
-      (disk_space.is_low && context.store.has_pinned_obsolete_files())) {
-    abort_snapshot_send(
-        context, disk_space.is_low ? SnapshotAbortReason::own_room : SnapshotAbortReason::too_slow);
-  }
+  return !may_keep_log_after(context, disk_space, sender_.index()) ||
+         (disk_space.is_low && context.store.has_pinned_obsolete_files());
+}
+
+void CatchUp::enforce_retention_limit(const Context& context, const DiskSpace& disk_space) {
+  update_extra_retained_segments(context.store);
+  if (!exceeds_retention_limit(context, disk_space)) return;
+  abort_snapshot_send(
+      context, disk_space.is_low ? SnapshotAbortReason::own_room : SnapshotAbortReason::too_slow);
 }
 
 }  // namespace snowflk::node

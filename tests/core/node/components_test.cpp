@@ -156,7 +156,10 @@ TEST_CASE("the installer takes parts only from the leader, and asks once for the
   rig.follow();
   installer.on_chunk(rig.context, kOwnerPeer, part, {});
   REQUIRE(installer.is_active());
-  for (int step = 0; step < 2; ++step) CHECK(!installer.make_progress(rig.context, Term{1}));
+  for (int step = 0; step < 2; ++step) {
+    installer.make_progress(rig.context, Term{1});
+    CHECK(!installer.has_work());
+  }
   CHECK(rig.sent<wire::InstallSnapshotReply>() == 1);
 }
 
