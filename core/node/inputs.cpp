@@ -20,10 +20,8 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
                         .effects = effects};
   const bool was_running = phase_ == Phase::running;
   std::visit([&](const auto& typed_input) { on(context, typed_input); }, input);
-  const auto* request = std::get_if<ClientRequest>(&input);
-  const bool more_requests_follow =
-      was_running && request != nullptr && request->more_requests_follow;
-  if (more_requests_follow && requests_.can_batch_more(context) && !disk_.out_of_space(context)) {
+  if (was_running && can_defer_poll(context, input)) {
+    if (std::holds_alternative<ReadDone>(input)) requests_.answer_reads(context);
     finalize_effects(context);
     effects.deadline = Instant{0};
     return;
@@ -32,6 +30,15 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
   finish_step(context);
   SNOWFLK_ASSERT(raft_.has_value() == (phase_ == Phase::running));
   SNOWFLK_ASSERT(effects.halt.empty() == (phase_ != Phase::stopped));
+}
+
+/// Requests, and the disk reads that serve them, come in bursts. One poll then follows the burst.
+bool Parts::can_defer_poll(const Context& context, const Input& input) const {
+  if (phase_ != Phase::running) return false;
+  if (std::holds_alternative<ReadDone>(input)) return requests_.expects_more_values();
+  const auto* request = std::get_if<ClientRequest>(&input);
+  return request != nullptr && request->more_requests_follow && requests_.can_batch_more(context) &&
+         !disk_.out_of_space(context);
 }
 
 void Parts::on(const Context& context, const Booted& input) {

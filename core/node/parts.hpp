@@ -46,6 +46,7 @@ class Parts {
   void on(const Context& context, const Stop& input);
   void on(const Context& context, const Campaign& input);
   void on(const Context& context, const Compact& input);
+  [[nodiscard]] bool can_defer_poll(const Context& context, const Input& input) const;
   void on_read_while_running(const Context& context, const ReadDone& input);
   void on_read_while_not_running(const Context& context, const ReadDone& input);
   void on_corrupt_value(const Context& context, const bitcask::RecordLocation& location);

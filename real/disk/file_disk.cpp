@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/base/assert.hpp"
+#include "core/base/ring.hpp"
 #include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/io/reserve.hpp"
 #include "real/os/clock.hpp"
@@ -31,6 +32,13 @@ void signal_eventfd(int eventfd) {
   const int result = ::eventfd_write(eventfd, 1);
   // EAGAIN means that the eventfd's counter is full, so the eventfd is already readable.
   SNOWFLK_ASSERT(result == 0 || errno == EAGAIN);
+}
+
+/// Fills `bytes` if the page cache has all of them.
+bool read_without_waiting(const Fd& file, MutableBytes bytes, u64 offset) {
+  const iovec buffer{.iov_base = bytes.data(), .iov_len = bytes.size()};
+  return std::cmp_equal(::preadv2(file.get(), &buffer, 1, static_cast<off_t>(offset), RWF_NOWAIT),
+                        bytes.size());
 }
 
 bool is_free_space_probe(const bitcask::DiskAction& action) {
@@ -81,12 +89,24 @@ FileDisk::~FileDisk() {
   sync_cv_.notify_one();
 }
 
-void FileDisk::submit(const bitcask::DiskRead& read) {
-  if (auto result = read_from_cache(read)) {
-    cached_reads_.push_back(std::move(*result));
-    return;
+void FileDisk::read_from_cache(const std::function<void(const node::ReadDone&)>& on_read) {
+  const std::size_t count = untried_reads_.size();
+  for (std::size_t at = 0; at < count; ++at) {
+    const bitcask::DiskRead read = untried_reads_[at];
+    if (read_buffer_.size() < read.length) read_buffer_.resize(read.length);
+    const MutableBytes bytes = MutableBytes{read_buffer_}.first(read.length);
+    // If the file cannot be opened, the thread reports the error.
+    auto file = read_files_.open(read.file);
+    if (file && read_without_waiting(*file, bytes, read.offset)) {
+      file.reset();
+      on_read({.id = read.id, .bytes = bytes});
+    } else {
+      queued_reads_.push_back({.read = read, .file = file});
+    }
   }
-  queued_reads_.push_back({.read = read, .file = read_files_.open(read.file)});
+  untried_reads_.erase(untried_reads_.begin(),
+                       untried_reads_.begin() + static_cast<std::ptrdiff_t>(count));
+  release_if_large(read_buffer_);
 }
 
 void FileDisk::submit_queued() {
@@ -105,14 +125,12 @@ void FileDisk::submit_queued() {
   if (!queued_reads_.empty()) reads_cv_.notify_one();
   queued_ops_.clear();
   queued_reads_.clear();
-  if (!cached_reads_.empty()) signal_eventfd(ready_eventfd_.get());
+  if (!untried_reads_.empty()) signal_eventfd(ready_eventfd_.get());
 }
 
 void FileDisk::collect_results(std::vector<DiskResult>& results) {
   eventfd_t count = 0;
   ::eventfd_read(ready_eventfd_.get(), &count);
-  for (auto& read : cached_reads_) results.emplace_back(std::move(read));
-  cached_reads_.clear();
   const std::size_t first = results.size();
   {
     const std::lock_guard lock{mutex_};
@@ -253,18 +271,6 @@ void FileDisk::wake_loop(std::unique_lock<std::mutex>& lock) {
   lock.unlock();
   signal_eventfd(ready_eventfd_.get());
   lock.lock();
-}
-
-/// The bytes, if the page cache has all of them. Never waits for the disk.
-std::optional<ReadResult> FileDisk::read_from_cache(const bitcask::DiskRead& read) {
-  const auto file = read_files_.open(read.file);
-  if (!file) return std::nullopt;  // The reader's thread will report the error.
-  std::vector<std::byte> bytes(read.length);
-  const iovec buffer{.iov_base = bytes.data(), .iov_len = bytes.size()};
-  const ssize_t bytes_read =
-      ::preadv2(file->get(), &buffer, 1, static_cast<off_t>(read.offset), RWF_NOWAIT);
-  if (bytes_read < 0 || static_cast<std::size_t>(bytes_read) != bytes.size()) return std::nullopt;
-  return ReadResult{.id = read.id, .file = read.file, .bytes = std::move(bytes)};
 }
 
 }  // namespace snowflk::real

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -52,15 +53,21 @@ class FileDisk {
   FileDisk(const FileDisk&) = delete;
   FileDisk& operator=(const FileDisk&) = delete;
 
-  /// Readable while there are results to collect. A batch's write is signalled only with its sync.
+  /// Readable while there are results to collect or reads to try. A batch's write is signalled only
+  /// with its sync.
   [[nodiscard]] int ready_fd() const { return ready_eventfd_.get(); }
 
   /// Queues `op` until the next submit_queued().
   void submit(const bitcask::DiskOp& op) { queued_ops_.push_back(op); }
-  void submit(const bitcask::DiskRead& read);
+  /// Queues `read` for the next read_from_cache().
+  void submit(const bitcask::DiskRead& read) { untried_reads_.push_back(read); }
   /// Hands the queued operations to the threads.
   void submit_queued();
-  /// Appends all available results to `results`, preserving the order within each lane.
+  /// Passes each queued read whose bytes are all in the page cache to `on_read`, which may submit
+  /// more. Never waits for the disk: the other reads go to a thread with the next submit_queued().
+  /// All reads share one buffer, which therefore stays in the CPU's cache.
+  void read_from_cache(const std::function<void(const node::ReadDone&)>& on_read);
+  /// Appends the results of the threads to `results`, preserving the order within each lane.
   void collect_results(std::vector<DiskResult>& results);
   /// The histogram of file sync latencies.
   [[nodiscard]] Histogram sync_latency();
@@ -74,7 +81,6 @@ class FileDisk {
   void run_reads();
   void post_result(DiskResult result);
   void wake_loop(std::unique_lock<std::mutex>& lock);
-  std::optional<ReadResult> read_from_cache(const bitcask::DiskRead& read);
 
   /// A FIFO for few elements: popping the front is O(n).
   template <class T>
@@ -98,8 +104,9 @@ class FileDisk {
   // Used only by the event loop thread:
   FileTable read_files_;
   std::vector<bitcask::DiskOp> queued_ops_;
-  std::vector<PendingRead> queued_reads_;
-  std::vector<ReadResult> cached_reads_;
+  std::vector<bitcask::DiskRead> untried_reads_;
+  std::vector<PendingRead> queued_reads_;  // These have missed the page cache.
+  std::vector<std::byte> read_buffer_;
   Queue<bitcask::DiskOp> ops_in_flight_[bitcask::kLaneCount];
 
   std::mutex mutex_;

@@ -387,6 +387,7 @@ void Server::on_disk() {
                           [&](const ReadResult& read) { on_read(read); }},
                result);
   }
+  disk_->read_from_cache([&](const node::ReadDone& read) { step(read); });
 }
 
 void Server::on_read(const ReadResult& read) {

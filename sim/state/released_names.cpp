@@ -357,7 +357,6 @@ constexpr RenamedMember kRenamedMembers[] = {
     {"pending_rebuilds", "asked"},
     {"pending_repair_reads", "wanted"},
     {"pending_requesters", "askers"},
-    {"pending_value_reads", "asked"},
     {"permanent_cuts", "lasting_cuts"},
     {"permanent_fault", "lasting"},
     {"piece_count", "parts"},

@@ -212,6 +212,7 @@ void Records::freeze() {
 bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocation& to) {
   if (!keydir_.replace(key, from.pack(), to.pack())) return false;
   track_change(key, to.pack());
+  cache_.relocate(from, to);
   return true;
 }
 

@@ -86,7 +86,7 @@ class Records {
   u64 erase_expired(std::size_t table);
 
   /// Caches a value that was read from disk, possibly evicting others.
-  void cache_value(RecordLocation location, Bytes value) { cache_.put(location, value); }
+  void cache_value(RecordLocation location, Bytes value) { cache_.offer(location, value); }
   /// The derived record (`index`, `value_number`) is durable at `location`. If its key still has
   /// this value, the keydir points there from now on. Does nothing if the record is not pending.
   void derived_durable(LogIndex index, u32 value_number, RecordLocation location);

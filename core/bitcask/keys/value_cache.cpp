@@ -25,7 +25,35 @@ std::optional<Bytes> ValueCache::find(RecordLocation location) const {
   return Bytes{bytes_}.subspan(ring_position + kEntryHeaderBytes, word_at(ring_position + 8));
 }
 
+// A write pushes out values that may be in use, so it allows as many bytes to be read back in.
 void ValueCache::put(RecordLocation location, Bytes value) {
+  offered_bytes_ -= std::min(offered_bytes_, entry_size(value.size()));
+  store(location, value);
+}
+
+void ValueCache::offer(RecordLocation location, Bytes value) {
+  constexpr u64 kSkippedBytesPerKeptByte = 8;
+  const u64 bytes = entry_size(value.size());
+  if (bytes > bytes_max_ / 4) return;
+  if (offered_bytes_ > 2 * bytes_max_) {
+    offered_bytes_ -= bytes / kSkippedBytesPerKeptByte;
+    return;
+  }
+  offered_bytes_ += bytes;
+  store(location, value);
+}
+
+void ValueCache::relocate(RecordLocation from, RecordLocation to) {
+  if (count_ == 0) return;
+  const Slot slot = table_[slot_of(from.pack())];
+  if (slot.ring_position == 0 || to == kCorruptValueLocation || find(to)) return;
+  const u64 ring_position = u64{slot.ring_position - 1} * 8;
+  remove_from_table(from.pack());
+  set_word(ring_position, to.pack());
+  insert(to.pack(), ring_position);
+}
+
+void ValueCache::store(RecordLocation location, Bytes value) {
   const u64 needed_bytes = entry_size(value.size());
   if (needed_bytes > bytes_max_ / 4 || find(location)) return;
   ensure_capacity(needed_bytes);

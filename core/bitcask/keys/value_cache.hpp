@@ -24,6 +24,11 @@ class ValueCache {
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
   /// Keeps a copy of `value`, unless that takes more than a quarter of the cache.
   void put(RecordLocation location, Bytes value);
+  /// Like put(), for a value that was read from disk. Once such values have turned the whole cache
+  /// over, the data does not fit and most copies would be evicted unused, so only a sample is kept.
+  void offer(RecordLocation location, Bytes value);
+  /// Keeps a cached value reachable after a merge has moved its record.
+  void relocate(RecordLocation from, RecordLocation to);
   /// Prefetches the values at these packed locations, so that their cache misses overlap.
   void prefetch(std::span<const u64> locations) const;
   /// Prefetches what a put() at this packed location needs.
@@ -44,6 +49,7 @@ class ValueCache {
   static constexpr u64 kEntryHeaderBytes = 16;
   static u64 entry_size(u64 value_bytes) { return kEntryHeaderBytes + (value_bytes + 7) / 8 * 8; }
 
+  void store(RecordLocation location, Bytes value);
   [[nodiscard]] u64 word_at(u64 ring_position) const;
   void set_word(u64 ring_position, u64 word);
   [[nodiscard]] u32 hash_of(u64 location) const {
@@ -60,13 +66,15 @@ class ValueCache {
   SlotHash slot_hash_;  // Keyed, because clients can steer locations through their value sizes.
   u64 bytes_max_ = 0;
   u64 count_ = 0;
-  u64 tail_ = 0;          // offset of the oldest entry
-  u64 head_ = 0;          // offset for the next entry
-  u64 end_ = 0;           // if `wrapped_`: end of the entries before the wrap
-  bool wrapped_ = false;  // the entries are [tail_, end_) and [0, head_)
+  u64 tail_ = 0;           // offset of the oldest entry
+  u64 head_ = 0;           // offset for the next entry
+  u64 end_ = 0;            // if `wrapped_`: end of the entries before the wrap
+  bool wrapped_ = false;   // the entries are [tail_, end_) and [0, head_)
+  u64 offered_bytes_ = 0;  // bytes kept by offer(), less those that have since been paid off
   std::vector<std::byte> bytes_;
   std::vector<Slot> table_;  // open addressing, at most three quarters full
-  SNOWFLK_STATE(slot_hash_, bytes_max_, count_, tail_, head_, end_, wrapped_, bytes_, table_);
+  SNOWFLK_STATE(slot_hash_, bytes_max_, count_, tail_, head_, end_, wrapped_, offered_bytes_,
+                bytes_, table_);
 };
 
 }  // namespace snowflk::bitcask

@@ -1,6 +1,8 @@
 // Derives the options of Raft and the store from the node's options.
 #pragma once
 
+#include <algorithm>
+
 #include "core/base/siphash.hpp"
 #include "core/bitcask/format/store_options.hpp"
 #include "core/bitcask/keys/records.hpp"
@@ -29,6 +31,13 @@ inline raft::Options raft_options(const Options& options) {
   return raft;
 }
 
+/// The part of `value_cache_bytes` that holds recent entries. They are needed only until they are
+/// applied and replicated, so a large cache gives most of its memory to values.
+inline u64 entry_cache_bytes(const Options& options) {
+  constexpr u64 kSufficientBytes = 8 << 20;
+  return std::clamp(kSufficientBytes, options.value_cache_bytes / 8, options.value_cache_bytes / 2);
+}
+
 inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, u64 directory) {
   return bitcask::StoreOptions{
       .cluster = options.cluster,
@@ -36,7 +45,7 @@ inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, 
       .members = options.voters,
       .segment_bytes = options.segment_bytes,
       .batch_bytes_max = options.batch_bytes_max,
-      .cache_bytes = options.value_cache_bytes / 2,
+      .cache_bytes = entry_cache_bytes(options),
       .entropy = entropy,
       .bootstrap = options.bootstrap,
       .has_ids = supports_directory_ids(options),
@@ -54,7 +63,7 @@ inline u64 directory_id_entropy(const Options& options, u64 entropy) {
 }
 
 inline bitcask::Records::Options records_options(const Options& options, u64 entropy) {
-  return {.cache_bytes = options.value_cache_bytes / 2,
+  return {.cache_bytes = options.value_cache_bytes - entry_cache_bytes(options),
           .salt = options.cluster.value,
           .table_keys_max = options.bounds.table_keys_max,
           .secret = entropy};

@@ -1,7 +1,6 @@
 // Fetches the values that one command needs from the log.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,10 +29,10 @@ class ValueLoader {
   [[nodiscard]] bool is_damaged(const bitcask::RecordLocation& location) const {
     return fetched_values_.is_damaged(location);
   }
-  [[nodiscard]] bool is_reading() const { return !pending_value_reads_.empty(); }
+  [[nodiscard]] bool is_reading() const { return reads_in_flight_ != 0; }
   /// Whether several reads are still in flight. Callers then postpone the retry, because rerunning
   /// the command after every read would take quadratic time.
-  [[nodiscard]] bool has_multiple_reads_pending() const { return pending_value_reads_.size() > 1; }
+  [[nodiscard]] bool has_multiple_reads_pending() const { return reads_in_flight_ > 1; }
   /// Total size of the records requested from disk.
   [[nodiscard]] u64 bytes() const { return bytes_; }
   /// Starts disk reads for the values that the last attempt was missing.
@@ -51,23 +50,31 @@ class ValueLoader {
   }
   void clear() {
     fetched_values_.clear();
-    pending_value_reads_.clear();
+    value_reads_.clear();
+    reads_in_flight_ = 0;
     bytes_ = 0;
   }
+  /// Like clear(), but keeps only the little memory that a command with a few keys needs.
+  void release();
 
  private:
-  struct PendingValueRead {
+  struct ValueRead {
+    bitcask::DiskReadId id;
     bitcask::RecordLocation location;
     bitcask::ReadRetries read_retries;
-    SNOWFLK_STATE(location, read_retries);
+    bool is_in_flight = true;
+    SNOWFLK_STATE(id, location, read_retries, is_in_flight);
   };
+  void start_read(const bitcask::RecordLocation& location, bitcask::ReadRetries read_retries,
+                  const bitcask::Store& store, bitcask::Output out);
 
   bitcask::FetchedValues fetched_values_;
-  std::map<bitcask::DiskReadId, PendingValueRead> pending_value_reads_;
+  std::vector<ValueRead> value_reads_;  // sorted by id; emptied when none is in flight
+  u64 reads_in_flight_ = 0;
   u64 bytes_ = 0;
   std::vector<bitcask::RecordLocation> missing_locations_;
   bitcask::RecordLocation corrupt_record_location_;
-  SNOWFLK_STATE(fetched_values_, pending_value_reads_, bytes_,
+  SNOWFLK_STATE(fetched_values_, value_reads_, reads_in_flight_, bytes_,
                 SNOWFLK_NOT_STATE(missing_locations_), corrupt_record_location_);
 };
 

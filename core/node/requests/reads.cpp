@@ -17,6 +17,29 @@ u64 bytes_charged_to(const FetchingRead& fetching) {
   return std::max(fetching.value_loader.bytes(), kMinChargedBytes);
 }
 
+Bytes command_of(const WaitingRead& read) { return read.command; }
+Bytes command_of(const FetchingRead& fetching) { return fetching.read.command; }
+
+/// Call before executing the first of `reads`. Prefetches the first key of each upcoming read, so
+/// that their CPU cache misses overlap. `prefetched_count` counts the reads that are still covered.
+template <class Read>
+void prefetch_keys(const Ring<Read>& reads, const bitcask::Records& records,
+                   std::size_t& prefetched_count) {
+  if (prefetched_count != 0) {
+    prefetched_count -= 1;
+    return;
+  }
+  if (reads.size() == 1) return;
+  std::array<Bytes, bitcask::Records::kPrefetchMax> keys{};
+  const std::size_t count = std::min(keys.size(), reads.size());
+  for (std::size_t at = 0; at < count; ++at) {
+    const auto record = bitcask::peek_first_record(command_of(reads[at]));
+    if (record) keys[at] = record->key;
+  }
+  records.prefetch(std::span{keys}.first(count));
+  prefetched_count = count - 1;
+}
+
 }  // namespace
 
 void Reads::add(const Origin& origin, Bytes command, Instant deadline,
@@ -90,8 +113,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
         fetch_totals().charged_bytes >= store.bounds().fetched_bytes_max) {
       break;
     }
-    if (prefetched_read_count_ == 0) prefetched_read_count_ = prefetch(replica.records());
-    prefetched_read_count_ -= 1;
+    prefetch_keys(waiting_reads_, replica.records(), prefetched_read_count_);
     value_loader_.clear();
     if (answer(read->command, replica, value_loader_, budget)) {
       const ReadAnswer read_answer{.origin = read->origin, .reply = reply_};
@@ -99,26 +121,14 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
       return read_answer;
     }
     value_loader_.start_reads(store, out);
-    fetching_reads_.push_back(FetchingRead{
-        .read = std::move(*read), .value_loader = std::exchange(value_loader_, ValueLoader{})});
-    fetch_totals().add(fetching_reads_.back());
+    FetchingRead& fetching = fetching_reads_.extend();  // Swapping reuses the slot's buffers.
+    std::swap(fetching.read, *read);
+    std::swap(fetching.value_loader, value_loader_);
+    fetching.has_new_disk_result = fetching.failed = false;
+    fetch_totals().add(fetching);
     pop_ready_read();
   }
   return std::nullopt;
-}
-
-/// Prefetches the first key of each upcoming read so that their CPU cache misses overlap. Returns
-/// the number of reads covered.
-std::size_t Reads::prefetch(const bitcask::Records& records) const {
-  if (waiting_reads_.size() == 1) return 1;
-  std::array<Bytes, bitcask::Records::kPrefetchMax> keys{};
-  const std::size_t count = std::min(keys.size(), waiting_reads_.size());
-  for (std::size_t at = 0; at < count; ++at) {
-    const auto record = bitcask::peek_first_record(waiting_reads_[at].command);
-    if (record) keys[at] = record->key;
-  }
-  records.prefetch(std::span{keys}.first(count));
-  return count;
 }
 
 void Reads::FetchTotals::add(const FetchingRead& fetching) {
@@ -147,6 +157,7 @@ std::optional<ReadAnswer> Reads::answer_after_disk_read(const machine::Replica& 
     FetchingRead& fetching = fetching_reads_[at];
     if (!budget.has_budget_to_read()) break;
     if (!fetching.has_new_disk_result) continue;
+    if (at == 0) prefetch_keys(fetching_reads_, replica.records(), prefetched_retry_count_);
     totals.remove(fetching);
     fetching.has_new_disk_result = false;
     SNOWFLK_ASSERT(fetching.read.confirmed);

@@ -37,7 +37,10 @@ struct FetchingRead {
   ValueLoader value_loader;
   bool has_new_disk_result = false;  // a disk read has completed since the last attempt
   bool failed = false;               // the disk cannot read a value
-  void release() { *this = {}; }
+  void release() {
+    read.release();
+    value_loader.release();
+  }
   SNOWFLK_STATE(read, value_loader, has_new_disk_result, failed);
 };
 
@@ -86,6 +89,10 @@ class Reads {
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
+  /// Whether the oldest read has received its value from the disk, and others wait for theirs.
+  [[nodiscard]] bool expects_more_values() const {
+    return fetching_reads_.size() > 1 && fetching_reads_.front().has_new_disk_result;
+  }
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const {
     return corrupt_record_location_;
@@ -121,7 +128,6 @@ class Reads {
 
   [[nodiscard]] bool has_unconfirmed_reads() const;
   FetchTotals& fetch_totals();
-  [[nodiscard]] std::size_t prefetch(const bitcask::Records& records) const;
   std::optional<ReadAnswer> answer_after_disk_read(const machine::Replica& replica,
                                                    const bitcask::Store& store, bitcask::Output out,
                                                    StepBudget& budget);
@@ -144,11 +150,13 @@ class Reads {
   ValueLoader value_loader_;
   std::vector<std::byte> reply_;
   std::size_t prefetched_read_count_ = 0;    // upcoming reads whose keys have been prefetched
+  std::size_t prefetched_retry_count_ = 0;   // the same for `fetching_reads_`
   std::optional<FetchTotals> fetch_totals_;  // If unset, fetch_totals() computes it.
   SNOWFLK_STATE(waiting_reads_, fetching_reads_, next_read_round_, in_flight_round_,
                 is_round_in_flight_, first_round_request_, last_round_request_, resend_round_at_,
                 any_read_awaits_entry_, attempts_, corrupt_record_location_,
-                SNOWFLK_NOT_STATE(value_loader_, reply_, prefetched_read_count_, fetch_totals_));
+                SNOWFLK_NOT_STATE(value_loader_, reply_, prefetched_read_count_,
+                                  prefetched_retry_count_, fetch_totals_));
 };
 
 }  // namespace snowflk::node

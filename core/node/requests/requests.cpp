@@ -81,12 +81,7 @@ void Requests::make_progress(const Dependencies& deps) {
   if (reads_.is_read_index_round_due() || reads_.is_read_index_round_overdue(context.now)) {
     request_read_index(deps);
   }
-  while (context.outbox.budget().has_budget_to_read()) {
-    const auto read_answer =
-        reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
-    if (!read_answer) break;
-    context.answer(read_answer->origin, read_answer->reply);
-  }
+  answer_reads(context);
   retry_at_ = kNever;
   parked_requests_.retry([&](const ParkedRequest& waiting) {
     if (write_input_verifier_.has_multiple_reads_pending()) return false;
@@ -94,6 +89,15 @@ void Requests::make_progress(const Dependencies& deps) {
   });
   if (parked_requests_.empty()) write_input_verifier_.end();
   append_time_tick_if_due(deps);
+}
+
+void Requests::answer_reads(const Context& context) {
+  while (context.outbox.budget().has_budget_to_read()) {
+    const auto read_answer =
+        reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
+    if (!read_answer) break;
+    context.answer(read_answer->origin, read_answer->reply);
+  }
 }
 
 bool Requests::has_work(const Context& context) const {

@@ -53,6 +53,8 @@ class Requests {
   void propose_version(const Dependencies& deps, u16 version);
   /// Requests a read index if needed, executes ready reads and retries parked requests.
   void make_progress(const Dependencies& deps);
+  /// Executes the reads that are ready, within the step's budget. Part of make_progress().
+  void answer_reads(const Context& context);
   /// Whether make_progress() would do something now.
   [[nodiscard]] bool has_work(const Context& context) const;
   /// Fails the requests whose deadline is at or before `time`. Pass kNever to fail all.
@@ -84,6 +86,9 @@ class Requests {
     return parked_request_count() == 0 &&
            pending_read_count() <= context.options.bounds.pending_reads_max / 16;
   }
+
+  /// Whether a read has received its value from the disk, and others still wait for theirs.
+  [[nodiscard]] bool expects_more_values() const { return reads_.expects_more_values(); }
 
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(reads_.size() <= context.options.bounds.pending_reads_max);

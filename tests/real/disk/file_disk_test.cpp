@@ -66,6 +66,13 @@ struct Harness {
       pollfd ready{.fd = disk->ready_fd(), .events = POLLIN, .revents = 0};
       REQUIRE(::poll(&ready, 1, 10'000) == 1);
       disk->collect_results(results);
+      disk->read_from_cache([&](const node::ReadDone& done) {
+        results.emplace_back(
+            ReadResult{.id = done.id,
+                       .file = {},
+                       .bytes = std::vector<std::byte>{done.bytes->begin(), done.bytes->end()}});
+      });
+      disk->submit_queued();
     }
     return results;
   }

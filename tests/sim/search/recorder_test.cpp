@@ -215,7 +215,7 @@ TEST_CASE("partial reads and damaged frames are recorded") {
   u64 short_reads = 0;
   u64 damaged = 0;
   int surplus = 0;  // matching runs minus differing runs
-  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(11, 11, 31); ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(21, 21, 31); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed, as_it_was, ReadScheduling::manual_scheduling);
     CHECK(times.first == times.again);

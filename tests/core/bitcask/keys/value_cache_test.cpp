@@ -54,6 +54,41 @@ TEST_CASE("the cache evicts the oldest value first") {
   CHECK(cache.size() == 4);
 }
 
+TEST_CASE("a cached value follows its record when a merge moves it") {
+  ValueCache cache(4 * 32);
+  cache.put(location_of(0), as_bytes("0123456789abcdef"));
+  cache.put(location_of(1), as_bytes("a damaged value."));
+  cache.relocate(location_of(0), location_of(7));
+  cache.relocate(location_of(2), location_of(8));
+  cache.relocate(location_of(1), kCorruptValueLocation);
+  CHECK(as_text(cache.find(location_of(7)).value()) == "0123456789abcdef");
+  CHECK(!cache.find(location_of(0)));
+  CHECK(!cache.find(location_of(8)));
+  CHECK(!cache.find(kCorruptValueLocation));
+  for (u64 i = 10; i < 14; ++i) cache.put(location_of(i), as_bytes("0123456789abcdef"));
+  CHECK(!cache.find(location_of(7)));
+  CHECK(cache.size() == 4);
+}
+
+TEST_CASE("reads of more data than fits keep only a sample, until writes have made up for them") {
+  constexpr u64 kCapacity = 100;
+  ValueCache cache(kCapacity * 32);
+  u64 next = 0;
+  const auto kept_of = [&](u64 count) {
+    u64 kept = 0;
+    for (; count > 0; --count, ++next) {
+      cache.offer(location_of(next), as_bytes("0123456789abcdef"));
+      if (cache.find(location_of(next))) kept += 1;
+    }
+    return kept;
+  };
+  CHECK(kept_of(2 * kCapacity) == 2 * kCapacity);
+  const u64 sample = kept_of(900);
+  CHECK((sample >= 99 && sample <= 101));
+  for (u64 i = 0; i <= 50; ++i) cache.put(location_of(next++), as_bytes("0123456789abcdef"));
+  CHECK(kept_of(50) == 50);
+}
+
 TEST_CASE("a cache of size zero keeps nothing") {
   ValueCache cache(0);
   cache.put(location_of(1), as_bytes("x"));
