@@ -45,7 +45,7 @@ TEST_CASE("a learner serves reads, and votes only once it is promoted") {
   CHECK(answers(cluster.node(2), {"GET", "first"}, "yes"));
   CHECK(
       cluster.run(2, "member list").out.contains("2     learner  follower  " + cluster.peer_at(2)));
-  CHECK(cluster.fails(1, "member transfer 2", 1, "member 2 is no voter"));
+  CHECK(cluster.fails(1, "member transfer 2", 1, "member 2 is not a voter"));
 
   cluster.kill(2);
   CHECK(ask(cluster.node(1), {"SET", "k", "v"}) == "OK");

@@ -58,7 +58,7 @@ class ConfigurationBuilder {
   std::optional<std::string> add(const MemberChange& change) {
     if (change.directory == 0) return "ERR a joining node must give its data directory id";
     if (change.member <= highest_member_id_) {
-      return "ERR the number of a newcomer must be higher than " +
+      return "ERR the id of a new member must be higher than " +
              std::to_string(highest_member_id_.value);
     }
     highest_member_id_ = change.member;

@@ -143,7 +143,7 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
       command_info.admin_command && command_info.admin_command->kind == Kind::replace_member;
   if (replaces_member && !membership.can_replace(*command_info.admin_command)) {
     // The member is healthy, or has announced a different data directory id than the one given.
-    return refuse("ERR no refused member shows this directory");
+    return refuse("ERR no rejected member has reported this data directory id");
   }
   // The lost directory may have granted a lease that its replacement would not honour.
   if (replaces_member) deps.raft->end_lease();

@@ -30,7 +30,8 @@ Requests::AdmitResult Requests::forward(const Dependencies& deps, const Origin& 
     return AdmitResult::done;
   }
   const ForwardId id =
-      forwards_.add(leader, epoch, origin, command, context.now + context.options.request_timeout);
+      forwards_.add(leader, epoch, origin, command, context.now + context.options.request_timeout,
+                    parked_requests_.first_arrival_time(context.now));
   context.send(leader, wire::Forward{.id = id.value, .command = command});
   return AdmitResult::done;
 }
@@ -60,11 +61,15 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   std::optional<machine::NodeError> error;
   if (decoded_reply) error = machine::node_error_of(decoded_reply->head());
   const bool is_malformed = error && *error == machine::NodeError::malformed;
-  if (error && needs_other_leader(*error) && !forwarded->later_command_may_have_run) {
+  // Each attempt has its own timeout, so a leader that keeps rejecting would be asked forever.
+  const bool has_time_left = context.now - forwarded->request_arrived_at <
+                             context.options.request_timeout + context.options.park_timeout;
+  if (error && needs_other_leader(*error) && has_time_left &&
+      !forwarded->later_command_may_have_run) {
     is_forwarding_paused_ = true;
     return forwards_.refused(forwarded->id, [&](const ForwardedCommand& rejected) {
       parked_requests_.requeue(
-          rejected.origin, rejected.command, context.now,
+          rejected.origin, rejected.command, rejected.request_arrived_at,
           std::min(context.now + context.options.park_timeout, rejected.deadline),
           ForwardedCommands::retry_sort_key(rejected));
     });

@@ -5,7 +5,7 @@
 namespace snowflk::node {
 
 ForwardId ForwardedCommands::add(NodeId leader, u64 epoch, const Origin& origin, Bytes command,
-                                 Instant deadline) {
+                                 Instant deadline, Instant request_arrived_at) {
   SNOWFLK_ASSERT(!leader.nobody());
   SNOWFLK_ASSERT(epoch != 0);
   last_forward_id_.value += 1;
@@ -20,6 +20,7 @@ ForwardId ForwardedCommands::add(NodeId leader, u64 epoch, const Origin& origin,
   forwarded.origin = origin;
   forwarded.command.assign(command.begin(), command.end());
   forwarded.deadline = deadline;
+  forwarded.request_arrived_at = request_arrived_at;
   forwarded.refused = forwarded.later_command_may_have_run = false;
   return last_forward_id_;
 }

@@ -24,11 +24,13 @@ struct ForwardedCommand {
   Origin origin;
   std::vector<std::byte> command;
   Instant deadline;
-  bool refused = false;  // rejected; waits for the replies to the client's later commands
+  Instant request_arrived_at;  // from the client, so before any earlier attempt
+  bool refused = false;        // rejected; waits for the replies to the client's later commands
   // If set, a retry could reorder this command after a later one from the same client.
   bool later_command_may_have_run = false;
   void release() { release_if_large(command); }
-  SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, later_command_may_have_run);
+  SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, request_arrived_at, refused,
+                later_command_may_have_run);
 };
 
 class ForwardedCommands {
@@ -36,7 +38,8 @@ class ForwardedCommands {
   [[nodiscard]] bool empty() const { return pending_forwards_.empty(); }
   [[nodiscard]] std::size_t size() const { return pending_forwards_.size(); }
   /// Returns the id that the answer will carry. REQUIRES: !would_reorder(origin, leader, epoch).
-  ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline);
+  ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline,
+                Instant request_arrived_at = {});
   /// Whether a new command sent to `leader` on stream `epoch` could overtake pending commands from
   /// the same client. If so, it must wait.
   [[nodiscard]] bool would_reorder(const Origin& origin, NodeId leader, u64 epoch) const;

@@ -10,14 +10,14 @@ std::string membership_error_text(const raft::ChangeRefusal& refusal) {
   using Reason = raft::ChangeRefusal::Reason;
   switch (refusal.reason) {
     case Reason::not_ready: break;
-    case Reason::under_way: return "BUSY another change of the members is under way";
+    case Reason::under_way: return "BUSY another membership change is in progress";
     case Reason::too_many:
       return "ERR the old and the new members are more than " + std::to_string(raft::kMembersMax);
     case Reason::behind:
       return "BUSY " + text_of(std::vector{refusal.node}) +
              " has not caught up, or does not answer";
     case Reason::no_majority:
-      return "ERR the members that answer would be no majority after this change";
+      return "ERR the reachable members would not be a majority after this change";
   }
   return std::string{machine::kNoLeaderText};
 }
@@ -109,7 +109,7 @@ Requests::AdmitResult Requests::transfer(const Dependencies& deps, const Origin&
   if (to.nobody() && context.is_only_voter()) return refuse("ERR there is no other voter");
   if (to.nobody()) return refuse("BUSY no other voter answers and has room on its disk");
   if (!context.members.has(to)) return refuse("ERR there is no " + name);
-  if (!context.members.stays_voter(to)) return refuse("ERR " + name + " is no voter");
+  if (!context.members.stays_voter(to)) return refuse("ERR " + name + " is not a voter");
   if (to != context.options.self) {
     if (!deps.membership.is_transfer_candidate(context, to)) {
       return refuse("BUSY " + name + " does not answer, or has no room on its disk");

@@ -287,7 +287,7 @@ TEST_CASE("a member that is still admitted cannot be replaced") {
   for (const std::string member : {"1", "2", "3", "7", "0", "-1", "99999999999"}) {
     CAPTURE(member);
     CHECK(cluster.ask(leader, {"RAFT.REPLACE", member, "5"}) ==
-          "-ERR no refused member shows this directory");
+          "-ERR no rejected member has reported this data directory id");
   }
   CHECK(cluster.ask(leader, {"SET", "k", "v"}) == "+OK");
 }

@@ -72,14 +72,14 @@ TEST_CASE("an invalid change is refused with its reason, and a repeated one does
   REQUIRE(at.add(5) == "+OK");
   const raft::Configuration members = at.cluster.node(at.leader).members();
   CHECK(at.add(5) == "+OK");
-  CHECK(at.add(4) == "-ERR the number of a newcomer must be higher than 5");
+  CHECK(at.add(4) == "-ERR the id of a new member must be higher than 5");
   CHECK(at.change({"add", "5", "1", "host:1"}) ==
         "-ERR member 5 exists, with another data directory");
   CHECK(at.change({"promote", "7"}) == "-ERR there is no member 7");
   CHECK(at.change({"address", "5", "two words"}) ==
         "-ERR invalid address: expected printable ASCII without spaces");
   CHECK(at.change({"remove", "1", "remove", "2", "remove", "3"}) == "-ERR a cluster needs a voter");
-  CHECK(at.cluster.ask(at.leader, {"RAFT.TRANSFER", "5"}) == "-ERR member 5 is no voter");
+  CHECK(at.cluster.ask(at.leader, {"RAFT.TRANSFER", "5"}) == "-ERR member 5 is not a voter");
   CHECK(at.cluster.node(at.leader).members() == members);
 }
 
