@@ -2,7 +2,9 @@
 
 #include "core/base/maybe.hpp"
 #include "sim/base/user/node_failure.hpp"
+#include "sim/scenario/run/run_state.hpp"
 #include "sim/scenario/run/twice.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::hunt {
@@ -28,6 +30,9 @@ class CoverageWatcher final : public scenario::Watcher {
   CoverageWatcher(const System& system, CoverageMap& reached, CoverageReport& report)
       : coverage_(system.make_coverage()), covered_states_(reached), report_(report) {}
 
+  void resume(const World& world) {
+    if (coverage_) coverage_->resume(world);
+  }
   void event(const World& world, const StepRecord& record) override {
     constexpr std::size_t kForkCandidatesMax = 16;
     if (record.node.nobody()) return;
@@ -89,59 +94,135 @@ void record_coverage_point(const Mark& mark, bool holds) {
   record_code_coverage(hash64(as_bytes(std::string_view{mark.condition}), holds ? 1 : 0));
 }
 
-}  // namespace
-
-// Expensive checks run only on a sample of worlds, because the bugs that they find occur in many.
-CoverageReport run_with_coverage(const HuntTarget& target, const Recipe& recipe,
-                                 CoverageMap& reached, bool with_digest) {
-  constexpr u64 kRunStartupCost = 200;
-  const WorldOptions options = options_of(target, recipe);
+scenario::Scenario scenario_of(const HuntTarget& target, const Recipe& recipe) {
   scenario::Scenario world;
   world.type = target.type;
   world.swarm = true;
   world.user_code = target.user_code;
   world.deviations.forks = recipe.forks;
-  const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
+  return world;
+}
+
+/// The recipe without the forks after its shared events.
+Recipe trunk_of(Recipe recipe) {
+  std::erase_if(recipe.forks, [&](const scenario::ForkPoint& fork) {
+    return fork.event >= recipe.shared_events;
+  });
+  return recipe;
+}
+
+/// Repeats some runs, to check that they are deterministic and use no global state.
+void check_by_repeating(const scenario::Scenario& world, const WorldOptions& options,
+                        u64 recipe_hash, scenario::RunResult& result, CoverageReport& report) {
+  const auto repeat = [&](const scenario::RunSettings& settings) {
+    return run_with_options(world, options, nullptr, nullptr, settings);
+  };
   const SearchTuning tuning = options.system->tuning();
-  const bool checks_determinism = recipe_hash % tuning.runs_per_determinism_check == 0;
-  const scenario::RunSettings fast_settings{.searches_history = false,
-                                            .runs_probes = recipe_hash % 4 == 0,
-                                            .computes_run_digest = with_digest};
-  CoverageReport report;
-  CoverageWatcher watcher{*options.system, reached, report};
-  code_coverage_sink = {.reached = &reached, .bucket_offset = recipe_hash % 4 << 20};
-  const CoverageHandler previous_handler = set_coverage_handler(record_coverage_point);
-  auto result = run_with_options(world, options, &watcher, nullptr,
-                                 checks_determinism ? scenario::kFirstRunSettings : fast_settings);
-  set_coverage_handler(previous_handler);
-  code_coverage_sink.reached = nullptr;
-  report.states.insert(report.states.end(), code_coverage_sink.new_code_states.begin(),
-                       code_coverage_sink.new_code_states.end());
-  if (with_digest) report.digest = hash64(as_bytes(trace_file::print(result.digest)), 0);
-  for (const u32 state : report.states) reached.erase(state);
-  report.work = (report.work + result.property_checks.work() + kRunStartupCost) *
-                (checks_determinism ? 3 : 1) / tuning.steps_per_work_unit;
-  report.violation = result.violation;
-  report.user_coverage_hits = result.reached;
-  if (checks_determinism && !report.violation) {
-    report.violation = compare_repeated_runs(
-        result, run_with_options(world, options, nullptr, nullptr, scenario::kSecondRunSettings));
+  if (recipe_hash % tuning.runs_per_determinism_check == 0 && !report.violation) {
+    report.violation = compare_repeated_runs(result, repeat(scenario::kSecondRunSettings));
   }
   // Starting processes is slow, so only half of the repeated runs are also isolated.
   if (!report.violation && result.isolation != Isolation::none &&
       recipe_hash % (u64{2} * tuning.runs_per_determinism_check) == 0) {
-    report.violation = check_global_state(
-        result, run_with_options(world, options, nullptr, nullptr, scenario::kIsolatedRunSettings));
+    report.violation = check_global_state(result, repeat(scenario::kIsolatedRunSettings));
   }
-  report.evidence = std::move(result.evidence);
   // A nondeterministic failure cannot be shrunk, so the nondeterminism is reported instead.
   if (tuning.reruns_failures && result.violation && result.violation->rule != kHangRule) {
-    const auto first =
-        run_with_options(world, options, nullptr, nullptr, scenario::kFirstRunSettings);
-    const auto second =
-        run_with_options(world, options, nullptr, nullptr, scenario::kSecondRunSettings);
+    const auto first = repeat(scenario::kFirstRunSettings);
+    const auto second = repeat(scenario::kSecondRunSettings);
     if (first.digest != second.digest) report.violation = compare_repeated_runs(first, second);
   }
+}
+
+}  // namespace
+
+/// A run that has stopped after its shared events.
+class SharedPrefix final : private scenario::Watcher {
+ public:
+  SharedPrefix(const HuntTarget& target, const Recipe& recipe, bool with_digest)
+      : trunk_(trunk_of(recipe)),
+        world_(scenario_of(target, trunk_)),
+        run_(world_, options_of(target, trunk_), this) {
+    start_run(run_, {.computes_run_digest = with_digest});
+    const VirtualTime end{run_.world.options().chaos.value};
+    while (!run_.violation && run_.world.counters().events < trunk_.shared_events &&
+           run_.advance(end)) {
+    }
+    probe_work_ = run_.checks->checked().work();
+  }
+
+  [[nodiscard]] bool is_prefix_of(const Recipe& recipe) const {
+    return recipe.shared_events == trunk_.shared_events && print(trunk_of(recipe)) == print(trunk_);
+  }
+  [[nodiscard]] const scenario::RunState& run() const { return run_; }
+  [[nodiscard]] u64 work() const { return step_work_ + probe_work_; }
+  [[nodiscard]] u64 probe_work() const { return probe_work_; }
+
+ private:
+  void event(const World& /*world*/, const StepRecord& record) override {
+    if (!record.node.nobody()) step_work_ += estimate_step_cost(*record.effects);
+  }
+
+  Recipe trunk_;
+  scenario::Scenario world_;
+  scenario::RunState run_;
+  u64 step_work_ = 0;
+  u64 probe_work_ = 0;
+};
+
+CoverageRunner::CoverageRunner(const HuntTarget& target, bool with_digests)
+    : target_(target), with_digests_(with_digests) {}
+CoverageRunner::~CoverageRunner() = default;
+
+// Expensive checks run only on a sample of worlds, because the bugs that they find occur in many.
+CoverageReport CoverageRunner::run(const Recipe& recipe, CoverageMap& reached) {
+  constexpr u64 kRunStartupCost = 200;
+  const scenario::Scenario world = scenario_of(target_, recipe);
+  const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
+  const System& system = system_of(target_.user_code, recipe.nodes->mode);
+  const SearchTuning tuning = system.tuning();
+  const bool checks_determinism = recipe_hash % tuning.runs_per_determinism_check == 0;
+  const bool is_branch = recipe.shared_events != 0 && !checks_determinism;
+  if (is_branch && !(prefix_ && prefix_->is_prefix_of(recipe))) {
+    prefix_ = std::make_unique<SharedPrefix>(target_, recipe, with_digests_);
+  }
+  const WorldOptions options =
+      is_branch ? prefix_->run().world.options() : options_of(target_, recipe);
+  const scenario::RunSettings fast_settings{.searches_history = false,
+                                            .runs_probes = recipe_hash % 4 == 0,
+                                            .computes_run_digest = with_digests_};
+  CoverageReport report;
+  CoverageWatcher watcher{system, reached, report};
+  code_coverage_sink = {.reached = &reached, .bucket_offset = recipe_hash % 4 << 20};
+  const CoverageHandler previous_handler = set_coverage_handler(record_coverage_point);
+  scenario::RunResult result;
+  if (is_branch) {
+    scenario::RunState branch{prefix_->run()};
+    branch.scenario = &world;
+    branch.watcher = &watcher;
+    branch.settings = fast_settings;
+    watcher.resume(branch.world);
+    result = complete_run(branch);
+    report.shared_work = prefix_->work() / tuning.steps_per_work_unit;
+
+  } else {
+    result = run_with_options(world, options, &watcher, nullptr,
+                              checks_determinism ? scenario::kFirstRunSettings : fast_settings);
+  }
+  set_coverage_handler(previous_handler);
+  code_coverage_sink.reached = nullptr;
+  report.states.insert(report.states.end(), code_coverage_sink.new_code_states.begin(),
+                       code_coverage_sink.new_code_states.end());
+  if (with_digests_) report.digest = hash64(as_bytes(trace_file::print(result.digest)), 0);
+  for (const u32 state : report.states) reached.erase(state);
+  const u64 probe_work = result.property_checks.work() - (is_branch ? prefix_->probe_work() : 0);
+  report.work = (report.work + probe_work + kRunStartupCost) * (checks_determinism ? 3 : 1) /
+                tuning.steps_per_work_unit;
+  report.violation = result.violation;
+  report.user_coverage_hits = result.reached;
+  check_by_repeating(world, options, recipe_hash, result, report);
+  report.evidence = std::move(result.evidence);
+  report.evidence.warnings.erase("missed");  // A short run may end before one of its forks.
   return report;
 }
 

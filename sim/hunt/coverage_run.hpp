@@ -1,6 +1,7 @@
 // Runs one world of a hunt and reports its new coverage.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -21,13 +22,15 @@ struct ForkCandidate {
 
 struct CoverageReport {
   std::optional<Violation> violation;
-  u64 work = 0;  // in the unit of estimate_step_cost()
+  u64 work = 0;         // in the unit of estimate_step_cost(), after the shared events
+  u64 shared_work = 0;  // that of the shared events
   u64 digest = 0;
   std::vector<u32> states;
   std::vector<ForkCandidate> fork_candidates;  // the last few steps that found new coverage
   StateCounts user_coverage_hits;              // coverage states reported by a user's store
   scenario::Evidence evidence;
-  SNOWFLK_STATE(violation, work, digest, states, fork_candidates, user_coverage_hits, evidence);
+  SNOWFLK_STATE(violation, work, shared_work, digest, states, fork_candidates, user_coverage_hits,
+                evidence);
 };
 
 /// Collects coverage that is specific to one kind of node. Each run has its own instance.
@@ -36,11 +39,29 @@ class Coverage : public Polymorphic {
   /// Called after each node event. Adds new coverage states to `reached` and to the report.
   virtual void observe(const World& world, const StepRecord& record, CoverageMap& reached,
                        CoverageReport& report) = 0;
+  /// Called first if the observed part of the run does not begin with its first event.
+  virtual void resume(const World& /*world*/) {}
 };
 
-/// Runs `recipe`. Uses `reached` as scratch space and restores it before returning.
-CoverageReport run_with_coverage(const HuntTarget& target, const Recipe& recipe,
-                                 CoverageMap& reached, bool with_digest);
+class SharedPrefix;
+
+/// Runs recipes. It keeps the run up to the last `Recipe::shared_events`, and continues a copy of
+/// it for each recipe that shares them. A report does not depend on what was run before.
+class CoverageRunner {
+ public:
+  CoverageRunner(const HuntTarget& target, bool with_digests);
+  CoverageRunner(const CoverageRunner&) = delete;
+  CoverageRunner& operator=(const CoverageRunner&) = delete;
+  ~CoverageRunner();
+
+  /// Uses `reached` as scratch space and restores it before returning.
+  CoverageReport run(const Recipe& recipe, CoverageMap& reached);
+
+ private:
+  HuntTarget target_;
+  bool with_digests_;
+  std::unique_ptr<SharedPrefix> prefix_;
+};
 
 /// Collects code coverage from coverage points and compiler instrumentation.
 struct CodeCoverageSink {

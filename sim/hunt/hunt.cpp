@@ -76,7 +76,7 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
       for (const auto& [name, count] : report.user_coverage_hits) {
         hunt_stats.user_coverage_hits[name] += count;
       }
-      hunt_stats.work += report.work;
+      hunt_stats.work += plans[at].work_of(report);
       hunt_stats.digest = mix64(hunt_stats.digest + report.digest);
       if (report.violation) {
         add_failure(recipes[at], *report.violation, hunt_stats);

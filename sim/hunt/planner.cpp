@@ -31,6 +31,8 @@ constexpr u64 kFaultForkEventsMax = 15;
 constexpr u64 kPlainForkEventsMax = 255;
 /// Divides that distance if the fork comes after the step that found new coverage.
 constexpr u64 kLaterForkDistanceDivisor = 4;
+/// How many forks continue from one copy of their parent, if the system can be copied.
+constexpr u64 kSiblingCount = 4;
 /// Small fork seeds keep corpus lines short.
 constexpr u32 kForkSeedCount = 1000;
 // How long a forked run's fault phase continues after the new coverage.
@@ -81,8 +83,8 @@ std::size_t HuntPlanner::draw_method() {
     const bool is_secondary_kind = methods_[at].nodes != methods_.front().nodes;
     const u64 min_weight = best / (methods_[at].name == kSeedMethod ? 1 : kMinimumShareDivisor) /
                            (is_secondary_kind ? kSecondaryKindDivisor : 1);
-    const u64 mean_work_per_run = (methods_[at].work + kPriorRunWork) / (methods_[at].runs + 1);
-    sum += 1 + (std::max(weights[at], min_weight) << kWeightFractionBits) / mean_work_per_run;
+    const u64 mean_work_per_draw = (methods_[at].work + kPriorRunWork) / (methods_[at].draws + 1);
+    sum += 1 + (std::max(weights[at], min_weight) << kWeightFractionBits) / mean_work_per_draw;
     weights[at] = sum;
   }
   return static_cast<std::size_t>(std::ranges::upper_bound(weights, prng_.below(sum)) -
@@ -105,33 +107,52 @@ const HuntPlanner::CorpusEntry& HuntPlanner::draw_parent(std::vector<CorpusEntry
   return *best;
 }
 
-/// The child replays its parent to near a point of new coverage, continues with another seed, and
-/// ends its fault phase soon after.
-void HuntPlanner::fork(const CorpusEntry& parent, bool with_fault, Recipe& child) {
+/// Plans siblings. Each repeats the parent up to near one point of new coverage, continues with
+/// another seed, and ends its fault phase soon after.
+void HuntPlanner::plan_forks(const CorpusEntry& parent, std::size_t method) {
   const ForkCandidate fork_point =
       parent.fork_candidates.empty()
           ? ForkCandidate{}
           : parent.fork_candidates[prng_.below(parent.fork_candidates.size())];
-  const u64 distance =
-      log_uniform(prng_, 1, with_fault ? kFaultForkEventsMax : kPlainForkEventsMax) - 1;
-  const bool forks_after_new_coverage = prng_.chance({1, 2});
-  const u64 event = forks_after_new_coverage
-                        ? fork_point.event + distance / kLaterForkDistanceDivisor
-                        : fork_point.event - std::min(fork_point.event, distance);
-  std::erase_if(child.forks,
-                [&](const scenario::ForkPoint& candidate) { return candidate.event > event; });
-  if (child.forks.size() == Recipe::kMutationsOrForksMax) child.forks.pop_back();
-  with_fault = with_fault && !swarm::needs_stable_leader(options_of(target_, child));
-  child.forks.push_back(
-      {event, draw_random_seed() % kForkSeedCount, with_fault ? fork_point.node : 0});
+  const WorldOptions options = options_of(target_, parent.recipe);
+  const bool with_fault = methods_[method].name == kFaultMethod;
+  const bool injects_fault = with_fault && !swarm::needs_stable_leader(options);
+  const bool shares_prefix = options.system->copies_cheaply(options);
+  u64 shared_events = shares_prefix ? UINT64_MAX : 0;
+  for (u64 count = shares_prefix ? kSiblingCount : 1; count > 0; --count) {
+    const u64 distance =
+        log_uniform(prng_, 1, with_fault ? kFaultForkEventsMax : kPlainForkEventsMax) - 1;
+    const bool forks_after_new_coverage = prng_.chance({1, 2});
+    const u64 event = forks_after_new_coverage
+                          ? fork_point.event + distance / kLaterForkDistanceDivisor
+                          : fork_point.event - std::min(fork_point.event, distance);
+    Recipe child = parent.recipe;
+    std::erase_if(child.forks, [&](const scenario::ForkPoint& it) { return it.event > event; });
+    if (child.forks.size() == Recipe::kMutationsOrForksMax) child.forks.pop_back();
+    child.forks.push_back(
+        {event, draw_random_seed() % kForkSeedCount, injects_fault ? fork_point.node : 0});
+    shared_events = std::min(shared_events, event);
+    siblings_.push_back({child, method});
+  }
   const Duration remaining_fault_time = milliseconds(
       static_cast<i64>(log_uniform(prng_, kFaultsAfterForkMsMin, kFaultsAfterForkMsMax)));
-  child.fault_phase_end_ms =
-      fork_point.ms +
-      static_cast<u32>(target_.scope.scaled(remaining_fault_time).value / milliseconds(1).value);
+  for (Plan& sibling : siblings_) {
+    sibling.recipe.shared_events = shared_events;
+    sibling.recipe.fault_phase_end_ms =
+        fork_point.ms +
+        static_cast<u32>(target_.scope.scaled(remaining_fault_time).value / milliseconds(1).value);
+  }
+  siblings_.back().pays_for_prefix = true;
+}
+
+HuntPlanner::Plan HuntPlanner::next_sibling() {
+  Plan sibling = std::move(siblings_.back());
+  siblings_.pop_back();
+  return sibling;
 }
 
 HuntPlanner::Plan HuntPlanner::plan() {
+  if (!siblings_.empty()) return next_sibling();
   const std::size_t at = draw_method();
   const Method& method = methods_[at];
   std::vector<CorpusEntry>& entries = corpus_[method.nodes->mode];
@@ -145,17 +166,17 @@ HuntPlanner::Plan HuntPlanner::plan() {
             at};
   }
   const CorpusEntry& parent = draw_parent(entries);
-  Recipe child = parent.recipe;
   const auto mutation_operator =
       std::ranges::find(mutation_operators(), method.name, &MutationOperator::name);
   if (mutation_operator == mutation_operators().end()) {
-    fork(parent, method.name == kFaultMethod, child);
-  } else {
-    if (child.changes.size() == Recipe::kMutationsOrForksMax) child.changes.pop_back();
-    child.changes.push_back({mutation_operator->letter, draw_random_seed()});
-    child.forks.clear();
-    child.fault_phase_end_ms = 0;
+    plan_forks(parent, at);
+    return next_sibling();
   }
+  Recipe child = parent.recipe;
+  if (child.changes.size() == Recipe::kMutationsOrForksMax) child.changes.pop_back();
+  child.changes.push_back({mutation_operator->letter, draw_random_seed()});
+  child.forks.clear();
+  child.fault_phase_end_ms = 0;
   return {child, at};
 }
 
@@ -163,15 +184,18 @@ HuntPlanner::Plan HuntPlanner::plan() {
 void HuntPlanner::record_result(const Plan& plan, const CoverageReport& report, u64 states) {
   const u64 gain = static_cast<u32>(std::bit_width(states));
   if (gain != 0) {
-    corpus_[plan.recipe.nodes->mode].push_back(
-        {plan.recipe, report.fork_candidates, report.work * kGainScale / (gain * gain)});
+    const u64 cost = report.shared_work + report.work;
+    CorpusEntry entry{plan.recipe, report.fork_candidates, cost * kGainScale / (gain * gain)};
+    entry.recipe.shared_events = 0;
+    corpus_[plan.recipe.nodes->mode].push_back(std::move(entry));
   }
   if (plan.method == SIZE_MAX) return;
   Method& method = methods_[plan.method];
   method.runs += 1;
-  method.work += report.work;
+  if (plan.recipe.shared_events == 0 || plan.pays_for_prefix) method.draws += 1;
+  method.work += plan.work_of(report);
   method.states += states;
-  method.recent_work += report.work;
+  method.recent_work += plan.work_of(report);
   method.recent_gain += kGainScale * gain * gain * gain;
 }
 

@@ -22,6 +22,7 @@ class HuntPlanner {
     std::string_view name;
     const NodeKind* nodes = nullptr;
     u64 runs = 0;
+    u64 draws = 0;  // Siblings count as one.
     u64 work = 0;
     u64 states = 0;
     // Exponentially decaying sums.
@@ -31,6 +32,10 @@ class HuntPlanner {
   struct Plan {
     Recipe recipe;
     std::size_t method = SIZE_MAX;  // SIZE_MAX for an entry of the initial corpus
+    bool pays_for_prefix = false;   // the first of several siblings
+    [[nodiscard]] u64 work_of(const CoverageReport& report) const {
+      return report.work + (pays_for_prefix ? report.shared_work : 0);
+    }
   };
 
   /// `disabled_features` names methods or node kinds to disable. REQUIRES: at least one of each
@@ -53,12 +58,14 @@ class HuntPlanner {
   };
   std::size_t draw_method();
   const CorpusEntry& draw_parent(std::vector<CorpusEntry>& entries);
-  void fork(const CorpusEntry& parent, bool with_fault, Recipe& child);
+  void plan_forks(const CorpusEntry& parent, std::size_t method);
+  Plan next_sibling();
   u32 draw_random_seed() { return static_cast<u32>(prng_.below(1'000'000)); }
 
   HuntTarget target_;
   Prng prng_;
   std::vector<Method> methods_;
+  std::vector<Plan> siblings_;  // planned, but not yet handed out; the last is next
   std::map<Mode, std::vector<CorpusEntry>> corpus_;
 };
 

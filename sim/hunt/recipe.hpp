@@ -57,6 +57,9 @@ struct Recipe {
   std::vector<OptionMutation> changes{};
   u32 fault_phase_end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
   std::vector<scenario::ForkPoint> forks{};
+  /// So many events repeat a run whose coverage is known, and are the same in the neighbouring
+  /// recipes. This only saves work, so a corpus line omits it.
+  u64 shared_events = 0;
 };
 
 std::string print(const Recipe& recipe);

@@ -28,9 +28,8 @@ sim::hunt::Executor make_executor(SearchDriver& driver, const sim::hunt::HuntTar
   const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
                                 sim::hunt::CoverageMap& covered_states,
                                 const sim::hunt::Executor::ReportCallback& on_report) {
-    const auto work = [&](u64 at) {
-      return pack(run_with_coverage(hunt_target, recipes[at], covered_states, with_digests));
-    };
+    sim::hunt::CoverageRunner runner{hunt_target, with_digests};
+    const auto work = [&](u64 at) { return pack(runner.run(recipes[at], covered_states)); };
     const auto emit = [&](const sim::SeedResult& result) {
       sim::hunt::CoverageReport report = coverage_report_of(result);
       driver.record(report.violation ? exit_code_for_violation(*report.violation) : Exit::pass);

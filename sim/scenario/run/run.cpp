@@ -280,20 +280,29 @@ RunResult run_with_options(const Scenario& scenario, const WorldOptions& options
                            BranchExplorer* explorer, const RunSettings& settings) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
+  start_run(run, settings);
+  return complete_run(run);
+}
+
+void start_run(RunState& run, const RunSettings& settings) {
+  const WorldOptions& options = run.world.options();
   run.settings = settings;
   if (settings.copy_every_events != 0) options.system->before_determinism_rerun(options);
   if (!options.system->copies_cheaply(options)) run.settings.copy_every_events = 0;
-  const Isolation isolation = options.system->isolation(options);
-  if (isolation == Isolation::processes) {
+  if (options.system->isolation(options) == Isolation::processes) {
     options.system->use_process_per_start(options, settings.isolates_nodes);
   } else if (settings.isolates_nodes) {
     run.settings.copy_every_events = kEventsPerCopy;
   }
   if (!settings.computes_run_digest) run.change().disable_digest();
   static_cast<void>(execute_script(run));
+}
+
+RunResult complete_run(RunState& run) {
   finish(run);
+  const WorldOptions& options = run.world.options();
   std::optional<Digest> state;
-  if (settings.digests_final_state) state = state::digest_of(run.world);
+  if (run.settings.digests_final_state) state = state::digest_of(run.world);
   std::string unreached_deviation = describe_unreached_deviation(run);
   Evidence evidence = evidence_of(run, unreached_deviation);
   return RunResult{
@@ -320,7 +329,7 @@ RunResult run_with_options(const Scenario& scenario, const WorldOptions& options
       .reached = run.checks->reached(),
       .calls = std::move(run.calls),
       .evidence = std::move(evidence),
-      .isolation = isolation};
+      .isolation = options.system->isolation(options)};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -143,6 +143,11 @@ struct RunState : RunStateBase {
   bool process_record(const StepRecord& record);
 };
 
+/// run_with_options() in pieces, for callers that copy the run in between. start_run() applies the
+/// settings and executes the script.
+void start_run(RunState& run, const RunSettings& settings);
+RunResult complete_run(RunState& run);
+
 /// Runs everything after the script: remaining faults, healing and final expectations.
 void finish(RunState& run);
 

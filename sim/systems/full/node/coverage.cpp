@@ -70,6 +70,13 @@ class FullCoverage final : public Coverage {
     flags_before = flags_after;
   }
 
+  void resume(const World& world) override {
+    for (const Host& host : world.supervisor().hosts()) {
+      flags_[host.id.value - 1] = flags_of(full_node(host));
+      phases_[host.id.value - 1] = full_node(host).phase();
+    }
+  }
+
  private:
   std::array<StateFlagBits, kNodesMax> flags_{};  // each node's flags after its last step
   std::array<node::Phase, kNodesMax> phases_{};
