@@ -36,8 +36,8 @@ std::optional<std::string> validate_network_options(const NetworkOptions& networ
 }
 
 std::optional<std::string> validate_disk_options(const DiskOptions& disk) {
-  for (const Duration mean :
-       {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay, disk.background_delay}) {
+  for (const Duration mean : {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay,
+                              disk.background_delay, disk.slow_read_delay_max}) {
     if (mean < Duration{0}) return "a mean disk latency is negative";
     if (mean > seconds(10)) return "a mean disk latency is more than 10 seconds";
   }

@@ -102,6 +102,7 @@ struct DiskOptions {
   Duration weak_delay{};
   Duration background_delay{};  // since version 13
   u32 slow_read_ppm = 0;
+  Duration slow_read_delay_max = milliseconds(400);  // since version 14
   // Internal, for recorded schedules. At a crash, the first operation in a manually scheduled disk
   // queue counts as in flight.
   bool queued_counts_as_in_flight = false;
@@ -132,7 +133,9 @@ struct DiskOptions {
         Field{"weak_delay_ns", &DiskOptions::weak_delay,
               "Extra mean write latency of the disks selected by weak_nodes"},
         Field{"slow_read_ppm", &DiskOptions::slow_read_ppm,
-              "Share of reads that take up to 400 ms longer"},
+              "Share of reads that take up to slow_read_delay_max longer"},
+        Field{"slow_read_delay_max_ns", &DiskOptions::slow_read_delay_max,
+              "Longest extra delay of a slow read"},
         Field{"background_delay_ns", &DiskOptions::background_delay,
               "Extra mean latency of background disk operations (snapshots, merges, segment "
               "creation) until faults are healed"});

@@ -20,8 +20,7 @@ void Disk::issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnat
   }
   Duration length = geometric(latency_prng_, options_.read_mean);
   if (chance_ppm(latency_prng_, options_.slow_read_ppm)) {
-    constexpr Duration kSlowReadDelayMax = milliseconds(400);
-    length = length + latency_prng_.between(Duration{0}, kSlowReadDelayMax);
+    length = length + latency_prng_.between(Duration{0}, options_.slow_read_delay_max);
   }
   schedule.push(
       done(issued, std::max({schedule.now(), stalled_until_, reads_stalled_until_}) + length));

@@ -38,6 +38,7 @@ WorldOptions without_randomness(WorldOptions options) {
   options.disk.sync_mean = defaults.disk.sync_mean;
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
   options.disk.short_ppm = options.disk.slow_read_ppm = 0;
+  options.disk.slow_read_delay_max = defaults.disk.slow_read_delay_max;
   // The script has a step for each operation that failed on a full disk, so no real limit is
   // needed. An unreachable capacity keeps the `little_room` checker enabled.
   if (options.disk.capacity_bytes != 0 || options.disk.weak_capacity_bytes != 0) {

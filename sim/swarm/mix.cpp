@@ -185,6 +185,26 @@ void draw_options_from_ranges(GeneratorState& state) {
   fit_to_fault_model(before, state.options);
 }
 
+/// A few reads, disk queues and duplicated messages wait for seconds. Meanwhile leaders change, and
+/// small segments lead to snapshots, merges and installs.
+void draw_long_waits(GeneratorState& state) {
+  if (!state.sample_enabled()) return;
+  Prng prng = state.private_random_stream(1);
+  WorldOptions& options = state.options;
+  options.disk.slow_read_ppm = static_cast<u32>(log_uniform(prng, 2'000, 50'000));
+  options.disk.slow_read_delay_max = log_uniform(prng, seconds(1), seconds(4));
+  options.faults.lane_stall_every = random_interval_or_zero(prng, seconds(2), seconds(8));
+  options.faults.stall_mean = log_uniform(prng, seconds(1), seconds(3));
+  options.network.straggler_ppm = static_cast<u32>(log_uniform(prng, 2'000, 20'000));
+  options.network.straggler_delay = log_uniform(prng, seconds(2), seconds(6));
+  if (options.faults.forced_leader_change_every == Duration{0}) {
+    options.faults.forced_leader_change_every = log_uniform(prng, milliseconds(500), seconds(3));
+  }
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = std::min<u64>(options.node.batch_bytes_max, 16 << 10);
+  options.node.value_cache_bytes = std::min<u64>(options.node.value_cache_bytes, 1 << 10);
+}
+
 void draw_probes(GeneratorState& state) {
   state.options.node.crash_probe_budget_ppm = state.sample_or_zero(125'000, 1'000'000);
   state.options.node.runs_connection_probe =

@@ -28,6 +28,9 @@ bool uses_exclusive_profile(const GeneratorState& state) { return state.has_excl
 bool has_mixed_faults(const GeneratorState& state) {
   return has_faults(state) && !uses_exclusive_profile(state);
 }
+bool tolerates_leader_changes(const GeneratorState& state) {
+  return has_faults_and_protocol_v5(state) && !needs_stable_leader(state.options);
+}
 bool has_disk_faults(const GeneratorState& state) { return !state.has_reliable_disks; }
 bool has_unlimited_bandwidth(const GeneratorState& state) {
   return state.options.network.bytes_per_second == 0;
@@ -56,6 +59,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_partitions,              {1, 2},        any_world,                  1,  kLatest, 11},
     {draw_partial_partitions,      {1, 2},        any_world,                  2,  kLatest, 1},
     {draw_leader_changes,          {1, 4},        any_world,                  4,  kLatest, 1},
+    {draw_election_storms,         {1, 10},       tolerates_leader_changes,   14, kLatest, 4},
     {draw_message_type_loss,       {1, 4},        has_faults,                 7,  kLatest, 1},
     // Processes
     {draw_crashes_and_pauses,      {1, 2},        any_world,                  1,  kLatest, 10},
@@ -140,6 +144,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {apply_mixed_profiles,         kAlwaysChosen, has_mixed_faults,           10, kLatest, 16},
     {draw_generator_v8_profile,    {15, 48},      has_faults,                 8,  9,       16},
     {draw_storage_profile,         {5, 32},       has_faults,                 9,  9,       1},
+    {draw_long_waits,              {1, 8},        tolerates_leader_changes,   14, kLatest, 5},
     {draw_options_from_ranges,     {2, 3},        has_faults_and_protocol_v5, 13, kLatest, 9},
     {draw_probes,                  {1, 2},        any_world,                  13, kLatest, 10},
     // Limits

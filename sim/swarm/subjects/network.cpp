@@ -66,6 +66,21 @@ void draw_leader_changes(GeneratorState& state) {
   state.options.faults.forced_leader_change_every = state.sample_or_zero(seconds(1), seconds(8));
 }
 
+/// Leaders are deposed often, and the election timeouts lie so close together that many votes
+/// split.
+void draw_election_storms(GeneratorState& state) {
+  WorldOptions& options = state.options;
+  const Duration every = log_uniform(state.prng, milliseconds(200), seconds(1));
+  if (!state.sample_enabled()) return;
+  options.faults.forced_leader_change_every = every;
+  const Duration vote_request_time = options.network.delay_min + options.network.delay_mean +
+                                     options.disk.sync_mean + options.clock.tick;
+  NodeSettings& node = options.node;
+  node.election_timeout_min =
+      std::max(node.election_timeout_min,
+               node.election_timeout_max - std::max(vote_request_time * 8, milliseconds(3)));
+}
+
 void draw_message_type_loss(GeneratorState& state) {
   state.options.faults.message_type_loss_every = state.sample_or_zero(seconds(1), seconds(8));
 }

@@ -17,6 +17,7 @@ void draw_short_queues(GeneratorState& state);
 void draw_partitions(GeneratorState& state);
 void draw_partial_partitions(GeneratorState& state);
 void draw_leader_changes(GeneratorState& state);
+void draw_election_storms(GeneratorState& state);
 void draw_message_type_loss(GeneratorState& state);
 
 // processes.cpp
@@ -134,6 +135,7 @@ void apply_mixed_profiles(GeneratorState& state);
 void draw_generator_v8_profile(GeneratorState& state);
 void draw_storage_profile(GeneratorState& state);
 void draw_options_from_ranges(GeneratorState& state);
+void draw_long_waits(GeneratorState& state);
 void draw_probes(GeneratorState& state);
 /// Returns `options` without faults. Latencies, the workload and node settings are kept.
 WorldOptions with_faults_disabled(WorldOptions options);
