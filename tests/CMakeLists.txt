@@ -481,7 +481,8 @@ if(NOT SNOWFLK_SANITIZE)
   endforeach()
   set_tests_properties(mutants/check scripts/mutants_test
     PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
-  file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant)
+  file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant
+    ${PROJECT_SOURCE_DIR}/tests/held_out/*.mutant)
   snowflk_test(NAME mutants/yardstick
     COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})
   # Checks the source tree against the project's lint rules.
