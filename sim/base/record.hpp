@@ -286,6 +286,7 @@ struct RequestArrived {
   u32 client = 0;
   OperationId operation;
   u64 connection = 0;
+  u64 request = 0;
   SNOWFLK_FIELDS(RequestArrived, client, operation);
 };
 /// The node is notified that a client has disconnected.

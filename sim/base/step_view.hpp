@@ -51,11 +51,7 @@ struct StepView {
   bool booted = false;       // This is the first step of its process.
   bool undisturbed = false;  // no crash so far, and no active partition or PCT scheduling
   bool started_on_new_directory =
-      false;                    // the node's latest start was its first on a new data directory
-  bool rolled_back = false;     // the data directory was ever restored from a stale copy
-  bool lost_directory = false;  // the node has ever lost its data directory or directory id
-  bool any_diverged = false;    // state divergence was ever injected into any node
-  bool disk_faulted = false;    // the disk was ever corrupted, or has failed a read
+      false;  // the node's latest start was its first on a new data directory
   bool disk_read_in_flight = false;   // a disk read is in flight
   bool writes_pending = false;        // for a user's Raft: a write is in flight
   bool deadline_still_due = false;    // a timer fired, and the new deadline is already due

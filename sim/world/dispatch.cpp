@@ -245,7 +245,8 @@ bool on_request(World& world, const ScheduledEvent& scheduled_event, StepRecord&
       world.clients().client_message(scheduled_event.argument);
   record.what = RequestArrived{.client = client_message.client,
                                .operation = client_message.operation,
-                               .connection = client_message.connection};
+                               .connection = client_message.connection,
+                               .request = client_message.request};
   drive(world, host,
         node::ClientRequest{.client = node::ClientId{client_message.connection},
                             .request = node::RequestId{client_message.request},

@@ -205,11 +205,6 @@ StepView World::view(const StepRecord& record) const {
   }
   view.applied = node.applied_index();
   view.started_on_new_directory = node_host.started_on_new_directory;
-  view.rolled_back = node_host.rolled_back;
-  view.lost_directory = node_host.wiped || node_host.lost_directory_id;
-  view.any_diverged =
-      !view.events.empty() && std::ranges::any_of(supervisor_.hosts(), &Host::diverged);
-  view.disk_faulted = node_host.disk.has_had_data_fault();
   view.disk_read_in_flight = node_host.disk.is_reading();
   view.reads = buffers_.effects.reads;
   view.deadline_still_due =

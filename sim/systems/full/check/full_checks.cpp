@@ -1,11 +1,14 @@
 #include "sim/systems/full/check/full_checks.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/systems/core_raft/core_checks.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
+#include "sim/systems/full/check/causes/explained_errors.hpp"
+#include "sim/systems/full/check/causes/on_time.hpp"
+#include "sim/systems/full/check/causes/operator_model.hpp"
 #include "sim/systems/full/check/node/bounded_steps.hpp"
 #include "sim/systems/full/check/node/clean_stops.hpp"
 #include "sim/systems/full/check/node/fresh_reads.hpp"
@@ -66,6 +69,7 @@ class FullChecks final : public CoreRaftChecks {
 
  private:
   void check_events(const StepView& view);
+  void check_causes(const World& world, const StepRecord& record, const StepView& view);
   /// `probe` is a Checks::Probe. It is kept if it fails, so it must capture by value.
   void run_probe(const World& world, const auto& probe) {
     Finding finding = probe(world, *this, nullptr);
@@ -92,17 +96,20 @@ class FullChecks final : public CoreRaftChecks {
   UserStateEqualityChecker user_state_checker_;
   StateDigest state_digest_;
   MonotonicTimestamps monotonic_timestamps_;
-  NoFalseAlarms no_false_alarms_;
+  DamageRecord damage_;
+  NodeTimelines timelines_;
+  ExplainedErrors explained_errors_;
+  OnTime on_time_;
+  OperatorModel operator_model_;
   NoFalseRemoval no_false_removal_;
   LeaseChecker leases_;
   ReferenceModelChecker reference_model_checker_;
   LogEndRecorded log_end_recorded_;
   ProbeSampler probe_sampler_;
-  std::set<NodeId> sole_voters_;  // nodes that have ever been the only voter
   u32 power_cut_probes_ppm_;
 };
 
-void FullChecks::check_step(const World& /*world*/, const StepView& view) {
+void FullChecks::check_step(const World& world, const StepView& view) {
   record_finding(bounded_steps_.observe(view));
   check_votes(view);
   if (!view.sends.empty() || !view.events.empty()) {
@@ -119,21 +126,22 @@ void FullChecks::check_step(const World& /*world*/, const StepView& view) {
   record_finding(timestamp_rate_checker_.observe(view));
   no_early_expiry_.observe(view);
   if (!view.events.empty()) check_events(view);
-  if (!view.events.empty() || !view.reads.empty()) record_finding(no_false_alarms_.observe(view));
+  if (!view.events.empty() || !view.reads.empty()) {
+    record_finding(check_alarms(world, damage_, view));
+  }
   record_finding(refinement_.observe(view));
 }
 
 void FullChecks::check_events(const StepView& view) {
   record_finding(commit_restriction_.observe(view));
   check_raft_safety_properties(view);
-  if (view.raft != nullptr && view.raft->configuration().is_only_voter(view.node)) {
-    sole_voters_.insert(view.node);
-  }
+  damage_.observe(view);
   record_finding(user_state_checker_.observe(view));
   record_finding(state_digest_.observe(view));
   record_finding(monotonic_timestamps_.observe(view));
   record_finding(check_contradictions(view));
   committed_log_.observe(view);
+  operator_model_.observe(view, preloaded_entry_count_);
 }
 
 void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
@@ -143,8 +151,9 @@ void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
   record_finding(check_hint_copy_fallback(view, host.disk));
   record_finding(no_false_removal_.observe(world, record.node, checked()));
   if (world.options().node.leases) record_finding(leases_.observe(world, record.node, checked()));
-  if (!view.events.empty()) reference_model_checker_.observe(view, host.disk);
+  if (!view.events.empty()) reference_model_checker_.observe(world, view);
   if (host.node->options().records_log_end) record_finding(log_end_recorded_.observe(host, view));
+  check_causes(world, record, view);
   if (record.stopped) record_finding(check_halt_justified(host, record));
   if (record.stopped || violation()) return;
   record_finding(check_vote_is_durable(host, view));
@@ -155,6 +164,16 @@ void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
     probe_power_cut(world, record.node, mix64(view.event) % kPowerCutVariants);
   }
   if (!violation()) CoreRaftChecks::run_costly_checks(world, record, view);
+}
+
+void FullChecks::check_causes(const World& world, const StepRecord& record, const StepView& view) {
+  if (world.replay().step) return;  // A journal does not say which faults a real node has met.
+  NodeTimeline& timeline = timelines_[view.node.value - 1];
+  timeline.begin_step(record, view);
+  record_finding(explained_errors_.observe({world, record, view, timeline, damage_}));
+  if (!view.replies.empty()) record_finding(check_change_refusals(world, view, timeline));
+  timeline.end_step(view);
+  record_finding(on_time_.observe(view, timeline));
 }
 
 void FullChecks::probe_step(const World& world, const StepView& view) {
@@ -221,8 +240,8 @@ void FullChecks::compare_samples(const SessionlessRun& sessionless_run) {
 
 void FullChecks::compare_states(const World& world, const SessionlessRun& sessionless_run) {
   checked().note("refusal_without_rot");
-  record_finding(find_unexplained_refusal(
-      world, any_node_has_diverged(world) || no_false_alarms_.learner_may_have_diverged()));
+  record_finding(find_unexplained_refusal(world, damage_.states_may_differ(world)));
+  record_finding(operator_model_.check(world.history(), checked()));
   if (violation()) return;
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
@@ -258,12 +277,8 @@ Finding FullChecks::compare_keydirs(const World& world, const SessionlessRun& se
     // A key that the simulator has tampered with is left to the convergence check.
     const std::string_view ignored_key =
         any_node_has_diverged(world) ? kCanaryKey : std::string_view{};
-    // A sole voter may have lost a value and passed the damage marker on in a snapshot.
-    const bool may_inherit_corruption_markers = std::ranges::any_of(
-        sole_voters_,
-        [&](NodeId other) { return other != id && was_corrupted(world.host(other)); });
     if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, ignored_key,
-                                             may_inherit_corruption_markers)) {
+                                             damage_.may_have_lost_values(world, id))) {
       return finding;
     }
     if (Finding finding = expiries_match_model(world.host(id), replay.model())) return finding;

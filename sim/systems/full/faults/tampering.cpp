@@ -80,7 +80,7 @@ bool diverge(Host& node_host) {
 }
 
 bool any_node_has_diverged(const World& world) {
-  return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.host(id).diverged; });
+  return std::ranges::any_of(world.supervisor().hosts(), &Host::diverged);
 }
 
 bool divergence_is_unrepairable(const World& world) {

@@ -1,6 +1,7 @@
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 
 #include "sim/history/linearizability.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
@@ -9,12 +10,12 @@ namespace {
 class KeydirComparison {
  public:
   KeydirComparison(const Host& host, const Model::Map& map, Instant at,
-                   std::string_view ignored_key, bool may_inherit_corruption_markers)
+                   std::string_view ignored_key, bool may_have_lost_values)
       : host_(host),
         map_(map),
         at_(at),
         ignored_key_(ignored_key),
-        allows_corruption_markers_(may_inherit_corruption_markers || was_corrupted(host)) {}
+        allows_corruption_markers_(may_have_lost_values || was_corrupted(host)) {}
 
   Finding run() {
     const bitcask::Records& records = full_node(host_).replica().records();
@@ -102,8 +103,8 @@ class KeydirComparison {
 }  // namespace
 
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
-                           std::string_view ignored_key, bool may_inherit_corruption_markers) {
-  return KeydirComparison{host, map, at, ignored_key, may_inherit_corruption_markers}.run();
+                           std::string_view ignored_key, bool may_have_lost_values) {
+  return KeydirComparison{host, map, at, ignored_key, may_have_lost_values}.run();
 }
 
 Finding expiries_match_model(const Host& host, const Model& model) {
@@ -118,11 +119,6 @@ Finding expiries_match_model(const Host& host, const Model& model) {
                                                   std::to_string(model.deadline(key)));
   }
   return std::nullopt;
-}
-
-bool was_corrupted(const Host& host) {
-  const DiskCounters& counters = host.disk.counters();
-  return counters.bits_flipped + counters.damaged_ranges + counters.sector_fault_reads != 0;
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {

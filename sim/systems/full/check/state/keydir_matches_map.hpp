@@ -13,14 +13,9 @@
 namespace snowflk::sim {
 
 /// `map` is the expected state at the node's applied index, and `at` is used in the message. The
-/// key `ignored_key`, if not empty, is skipped. Set `may_inherit_corruption_markers` if the node
-/// may have received damage markers in another node's snapshot.
+/// key `ignored_key`, if not empty, is skipped. See DamageRecord for `may_have_lost_values`.
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
-                           std::string_view ignored_key = {},
-                           bool may_inherit_corruption_markers = false);
-
-/// Returns true if the host's disk was ever corrupted or a read hit a sector fault.
-bool was_corrupted(const Host& host);
+                           std::string_view ignored_key = {}, bool may_have_lost_values = false);
 
 /// Whether the node has the key, but neither its memory nor its disk has the value.
 bool has_lost_value(const Host& host, std::string_view key);

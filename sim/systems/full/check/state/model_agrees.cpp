@@ -1,4 +1,5 @@
 #include "sim/systems/full/check/state/model_agrees.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
 
 #include <algorithm>
 
@@ -108,7 +109,8 @@ const char* differing_state_part(const Sample& sample, const ModelChecksums& che
 
 }  // namespace
 
-void ReferenceModelChecker::observe(const StepView& view, const Disk& disk) {
+void ReferenceModelChecker::observe(const World& world, const StepView& view) {
+  const Disk& disk = world.host(view.node).disk;
   if (view.state->options().type != &kv::key_value_type()) return;
   bool has_applied_entries = false;
   bool has_restored_snapshot = false;
@@ -116,7 +118,7 @@ void ReferenceModelChecker::observe(const StepView& view, const Disk& disk) {
       view, [&](const node::Applied&) { has_applied_entries = true; },
       [&](const node::Restored&) { has_restored_snapshot = true; },
       [&](const node::CorruptValueSkipped&) { skip_reason_ = SkipReason::lost_value; });
-  if (view.any_diverged) skip_reason_ = SkipReason::tampered;
+  if (any_node_has_diverged(world)) skip_reason_ = SkipReason::tampered;
   if (skip_reason_ || view.raft == nullptr || !view.halt.empty() ||
       (!has_applied_entries && !has_restored_snapshot)) {
     return;

@@ -13,6 +13,8 @@
 
 namespace snowflk::sim {
 
+class World;
+
 class Disk;
 
 /// Identifies one stage of one crash-recovery probe, so that it can be repeated.
@@ -24,7 +26,7 @@ struct RecoveryStage {
 class ReferenceModelChecker {
  public:
   /// Samples the state after each snapshot restore and after some applies (fewer as it grows).
-  void observe(const StepView& view, const Disk& disk);
+  void observe(const World& world, const StepView& view);
   /// Samples the state, including values, that `node` recovered in a power-loss probe.
   void observe_probe(const node::Node& node, const Disk& disk, Instant at, EventId event,
                      RecoveryStage stage);

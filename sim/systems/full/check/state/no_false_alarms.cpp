@@ -8,18 +8,12 @@
 namespace snowflk::sim {
 namespace {
 
-bool is_sole_voter_with_learners(const StepView& view) {
-  if (view.raft == nullptr) return false;
-  const raft::Configuration& members = view.raft->configuration();
-  return members.is_only_voter(view.node) && members.ids().size() > 1;
-}
-
 /// An operator can admit a node's old data directory before the leader learns that it was lost. The
 /// node is then correctly told that its current directory is not the admitted one.
-bool directory_may_be_replaced(const StepView& view) {
+bool directory_may_be_replaced(const Host& host, const StepView& view) {
   const auto kind = peek_kind(view.received_frame);
-  return view.lost_directory && (kind == wire::kFrameKindOf<wire::Directories> ||
-                                 kind == wire::kFrameKindOf<wire::Introduction>);
+  return host.may_have_other_directory() && (kind == wire::kFrameKindOf<wire::Directories> ||
+                                             kind == wire::kFrameKindOf<wire::Introduction>);
 }
 
 /// Reading a hint file's backup copy indicates corruption only during recovery. A running node
@@ -31,23 +25,23 @@ bool is_still_recovering(const StepView& view) {
 
 }  // namespace
 
-Finding NoFalseAlarms::observe(const StepView& view) {
+Finding check_alarms(const World& world, const DamageRecord& damage, const StepView& view) {
+  const Host& host = world.host(view.node);
   std::string alarm;
   // Without this check, automatic repair would mask a node that corrupts its own files.
-  const bool may_find_damage = view.disk_faulted || view.any_diverged;
+  const bool may_find_damage = may_find_corruption(world, host);
   if (!may_find_damage) view.mark_property_checked("true_alarms");
   for_each_event(
       view,
       [&](const node::StatesCompared& event) {
-        if (view.any_diverged || learner_may_have_diverged_) return;
+        if (damage.states_may_differ(world)) return;
         alarm = "that replica states differ after entry " + std::to_string(event.index.value);
       },
       [&](const node::RollbackDetected&) {
-        if (view.rolled_back || directory_may_be_replaced(view)) return;
+        if (host.rolled_back || directory_may_be_replaced(host, view)) return;
         alarm = "that its data directory was rolled back to an older copy";
       },
       [&](const bitcask::CorruptionFound& event) {
-        learner_may_have_diverged_ |= is_sole_voter_with_learners(view);
         if (may_find_damage) return;
         alarm = "damage in file " + std::to_string(event.segment);
       },

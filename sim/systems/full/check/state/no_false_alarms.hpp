@@ -3,22 +3,11 @@
 // cause a false alarm. Does not verify that injected faults are detected.
 #pragma once
 
-#include "sim/base/step_view.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
 
 namespace snowflk::sim {
 
-class NoFalseAlarms {
- public:
-  Finding observe(const StepView& view);
-  [[nodiscard]] bool learner_may_have_diverged() const { return learner_may_have_diverged_; }
-
- private:
-  // Set once the sole voter has lost a value that a learner may still have.
-  bool learner_may_have_diverged_ = false;
-};
-
-struct Host;
-struct StepRecord;
+Finding check_alarms(const World& world, const DamageRecord& damage, const StepView& view);
 
 /// Checks that a node halts with a disk error only if its disk actually failed.
 Finding check_halt_justified(const Host& host, const StepRecord& record);

@@ -5,14 +5,11 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/check/raft/persistent_state.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
 namespace {
-
-bool is_intact(const Disk& disk) {
-  return disk.counters().ignored_syncs == 0 && disk.damages().empty();
-}
 
 auto read_meta_slot(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
   std::array<std::byte, bitcask::kDiskSectorBytes> bytes{};
@@ -36,7 +33,7 @@ Finding check_vote_is_durable(const Host& host, const StepView& view) {
   for (const node::Send& send : view.sends) {
     const auto vote = vote_in_message(send, view.node);
     if (!vote || has_durable_vote(host.disk, vote->first, vote->second)) continue;
-    if (!is_intact(host.disk)) return std::nullopt;
+    if (!has_intact_files(host.disk)) return std::nullopt;
     return violation_of("vote_once", "node " + text_of(host.id) + " sent its vote of term " +
                                          std::to_string(vote->first.value) + " at " +
                                          text_of(view.at) + ", before it was durable");
@@ -51,7 +48,7 @@ Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
   const Disk& disk = host.disk;
   const u64 slot = write->offset / bitcask::kMetaSlotBytes;
   const u64 other_slot = 1 - slot;
-  if (!is_intact(disk)) return checked.skip("metadata_in_turn", SkipReason::damaged_disk);
+  if (!has_intact_files(disk)) return checked.skip("metadata_in_turn", SkipReason::damaged_disk);
   checked.note("metadata_in_turn");
   if (!disk.is_unsynced(write->file, other_slot * bitcask::kMetaSlotBytes)) return std::nullopt;
   const auto new_meta = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
@@ -76,7 +73,7 @@ Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
   if (host.node->raft() == nullptr || !node::supports_directory_ids(host.node->options())) {
     return std::nullopt;
   }
-  if (!is_intact(disk)) return checked.skip("id_stored_twice", SkipReason::damaged_disk);
+  if (!has_intact_files(disk)) return checked.skip("id_stored_twice", SkipReason::damaged_disk);
   if (host.node->options().first_version < kOldestProtocolVersion) checked.note("id_stored_twice");
   if (disk.has(first) == disk.has(second)) return std::nullopt;
   const auto ids = bitcask::decode_directory_ids(

@@ -98,6 +98,7 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
   // Until the node knows a leader, the log_kept_for_repairs rule may prevent any compaction.
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
   view.mark_property_checked("kept_for_others");
+  if (node.store().sealed_segments() <= kRetainedSegmentsMax) return std::nullopt;
   const std::size_t applied = node.store().compactable_segments(view.applied, 0);
   const u64 segments_for_install = node.is_low_on_space() ? 0 : member.sent_snapshot_size.segments;
   const u64 segments_max = kRetainedSegmentsMax + segments_for_install + kSealedSegmentSlack;

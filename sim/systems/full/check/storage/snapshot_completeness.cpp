@@ -6,6 +6,7 @@
 
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/keys/keydir.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
@@ -78,7 +79,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
 }  // namespace
 
 Finding check_snapshot_complete(const Host& host, CheckedProperties& checked) {
-  if (host.disk.counters().ignored_syncs != 0 || !host.disk.damages().empty()) {
+  if (!has_intact_files(host.disk)) {
     return checked.skip("whole_snapshot", SkipReason::damaged_disk);
   }
   checked.note("whole_snapshot");
