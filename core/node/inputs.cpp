@@ -191,8 +191,10 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (!read.was_handled()) read = installer_.on_read(context, input);
   if (!read.was_handled()) read = repairer_.on_read(context, input);
   if (read.status != bitcask::ReadStatus::corruption) return;
-  if (read.corrupt_record) return on_corrupt_value(context, *read.corrupt_record);
-  compactor_.replace_corrupt_snapshot(context);
+  if (read.corrupt_record) on_corrupt_value(context, *read.corrupt_record);
+  if (!read.corrupt_record || read.is_snapshot_unusable) {
+    compactor_.replace_corrupt_snapshot(context);
+  }
 }
 
 void Parts::on_read_while_not_running(const Context& context, const ReadDone& input) {

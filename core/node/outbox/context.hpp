@@ -73,6 +73,7 @@ struct ReadResult {
   bitcask::ReadStatus status = bitcask::ReadStatus::unrelated_read;
   /// Location of the corrupt record. Corruption without a location is in a snapshot's hint file.
   std::optional<bitcask::RecordLocation> corrupt_record = std::nullopt;
+  bool is_snapshot_unusable = false;  // Only a new snapshot can omit `corrupt_record`.
 
   static ReadResult handled_if(bool handled) {
     return {handled ? bitcask::ReadStatus::handled : bitcask::ReadStatus::unrelated_read};

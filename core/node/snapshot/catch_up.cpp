@@ -266,12 +266,21 @@ ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   if (status == bitcask::ReadStatus::unrelated_read || status == bitcask::ReadStatus::handled) {
     return {status};
   }
-  if (status == bitcask::ReadStatus::corruption &&
-      sender_.corrupt_record_is_live(context.records().keydir())) {
-    return ReadResult::of(status, sender_);
+  bitcask::Records& records = context.records();
+  const auto key = status == bitcask::ReadStatus::corruption
+                       ? sender_.live_corrupt_key(records.keydir())
+                       : std::nullopt;
+  ReadResult result = key ? ReadResult::of(status, sender_) : ReadResult{status};
+  if (key && !context.tolerates_corrupt_values()) return result;
+  if (key) {
+    // No peer can repair a sole voter's value. Mark the key, as a merge would, so that the next
+    // snapshot can be sent.
+    const auto location = bitcask::RecordLocation::unpack(records.keydir().find(*key).value());
+    records.relocate(*key, location, bitcask::kCorruptValueLocation);
+    result.is_snapshot_unusable = true;
   }
   sender_.end(context.store);  // The transfer is restarted later.
-  return {status};
+  return result;
 }
 
 }  // namespace snowflk::node

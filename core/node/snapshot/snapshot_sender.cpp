@@ -260,15 +260,17 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
   return bitcask::ReadStatus::unrelated_read;
 }
 
-bool SnapshotSender::corrupt_record_is_live(const bitcask::Keydir& keys) const {
-  return std::ranges::any_of(buffered_hint_entries_, [&](const HintEntry& entry) {
-    if (entry.is_loaded || entry.packed_value_location != corrupt_record_location_.pack()) {
-      return false;
+std::optional<Bytes> SnapshotSender::live_corrupt_key(const bitcask::Keydir& keys) const {
+  for (const HintEntry& entry : buffered_hint_entries_) {
+    if (entry.is_loaded || entry.packed_value_location != corrupt_record_location_.pack()) continue;
+    const Bytes key = Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes);
+    const auto slot = keys.find(key);
+    if (slot && bitcask::Records::is_on_disk(*slot) &&
+        bitcask::RecordLocation::unpack(*slot).is_same_record(corrupt_record_location_)) {
+      return key;
     }
-    const auto slot = keys.find(Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes));
-    return slot && bitcask::Records::is_on_disk(*slot) &&
-           bitcask::RecordLocation::unpack(*slot).is_same_record(corrupt_record_location_);
-  });
+  }
+  return std::nullopt;
 }
 
 }  // namespace snowflk::node

@@ -50,9 +50,9 @@ class SnapshotSender {
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
-  /// Whether the corruption is in a live record of `keys`, rather than in a hint file or a dead
-  /// record. REQUIRES: on_read() reported corruption.
-  [[nodiscard]] bool corrupt_record_is_live(const bitcask::Keydir& keys) const;
+  /// The key of the corrupt record, unless the corruption is in a hint file or in a record that is
+  /// dead in `keys`. REQUIRES: on_read() reported corruption.
+  [[nodiscard]] std::optional<Bytes> live_corrupt_key(const bitcask::Keydir& keys) const;
   /// The location of the corrupt record.
   [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const {
     return corrupt_record_location_;
