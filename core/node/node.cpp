@@ -42,6 +42,8 @@ std::size_t Node::proposed_request_count() const {
   return parts_->requests_.proposed_request_count();
 }
 
+std::size_t Node::fetching_read_count() const { return parts_->requests_.fetching_read_count(); }
+
 bool Node::can_compact() const {
   return raft() != nullptr && parts_->membership_.can_compact(options(), *raft());
 }

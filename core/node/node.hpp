@@ -76,6 +76,8 @@ class Node {
   [[nodiscard]] std::size_t pending_request_count() const;
   /// Number of pending requests that have been appended to the log.
   [[nodiscard]] std::size_t proposed_request_count() const;
+  /// Number of pending reads that wait for the disk.
+  [[nodiscard]] std::size_t fetching_read_count() const;
 
   /// Whether the node is running and all members support snapshots.
   [[nodiscard]] bool can_compact() const;

@@ -31,6 +31,7 @@ inline bool snapshots(O world) { return world.node.compacts; }
 inline bool damage(O world) {
   return world.faults.corruptible_nodes_max != 0 && is_enabled(world.faults.bit_rot_every);
 }
+inline bool divergence(O world) { return is_enabled(world.faults.diverge_every); }
 inline bool repairs(O world) { return world.node.repairs; }
 inline bool in_place_repairs(O world) { return repairs(world) && damage(world); }
 inline bool rebuilds(O world) { return in_place_repairs(world) && snapshots(world); }

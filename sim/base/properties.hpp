@@ -260,9 +260,10 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90, with::kv_store, skip_reason_mask(lost_value, tampered)}},
     {"comes_back", PropertyGroup::storage, "safety",
      "After a power failure, a node recovers everything that it has acknowledged, even if it "
-     "crashes again during recovery. The check runs on a copy of the node.",
+     "crashes again during recovery. If its disk is damaged, it may refuse to participate instead. "
+     "The check runs on a copy of the node.",
      {PropertyFamily::full, 90, with::crash_probes,
-      skip_reason_mask(beyond_bounds, damaged_disk, older_release, tampered)}},
+      skip_reason_mask(beyond_bounds, older_release, tampered)}},
     {"damage_is_noticed", PropertyGroup::storage, "safety",
      "A node that starts with a corrupt file either refuses to participate or retains everything "
      "that it has acknowledged. If the file has an intact redundant copy, the node starts and "
@@ -294,16 +295,22 @@ inline constexpr auto kProperties = [] {
      "Nodes that applied the same index have the same state. Checking stops once a single-node "
      "cluster has to apply an entry that reads a corrupt value.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(lost_value)}},
+    {"divergence_contained", PropertyGroup::storage, "safety",
+     "A node whose state may have diverged sends no snapshot. It remembers the suspicion across "
+     "restarts, unless the operator trusts it. A divergence is resolved only after all keys have "
+     "been compared.",
+     {PropertyFamily::full, 20, with::divergence}},
     {"true_alarms", PropertyGroup::storage, "liveness",
-     "A node halts, or reports corruption, state divergence or a rolled-back directory, only if "
-     "the simulator injected a fault that explains it. A corrupt value on a sole voter with "
-     "learners also explains divergence. A node falls back to a hint file's copy only after an "
-     "injected disk fault, so repairs cannot mask a node that corrupts its own files. It halts "
-     "only in a step in which its disk has failed.",
+     "A node halts, or reports corruption, state divergence, or a member's directory or version as "
+     "wrong, only if the simulator injected a fault that explains it. A corrupt value on a sole "
+     "voter with learners also explains divergence. A node falls back to a hint file's copy only "
+     "after an injected disk fault, so repairs cannot mask a node that corrupts its own files. It "
+     "halts only in a step in which its disk has failed.",
      {PropertyFamily::full, 90}},
     {"explained_errors", PropertyGroup::clients, "liveness",
-     "Each error reply, report of a full disk and step-down has a cause: an injected fault, an "
-     "operator's action, a change of leader, an expired timeout, or a limit that is reached.",
+     "Each error reply, report of a full disk, step-down and aborted snapshot transfer has a "
+     "cause: an injected fault, an operator's action, a change of leader, an expired timeout, or a "
+     "limit that is reached.",
      {PropertyFamily::full, 50}},
     {"on_time", PropertyGroup::clients, "liveness",
      "Even during faults, a node answers each request within a few request timeouts, and an idle "
@@ -391,6 +398,10 @@ inline constexpr auto kProperties = [] {
     {"bounded_steps", PropertyGroup::storage, "safety, liveness",
      "A node does a bounded amount of work per step, and requests a wake-up for the remaining "
      "work.",
+     {PropertyFamily::full, 90}},
+    {"within_limits", PropertyGroup::storage, "safety",
+     "The reads and replies that wait for a node's disk, and a leader's uncommitted entries, stay "
+     "within their limits.",
      {PropertyFamily::full, 90}},
     {"true_deadline", PropertyGroup::storage, "liveness",
      "A node with pending work requests an immediate wake-up. After about one "

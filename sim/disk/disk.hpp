@@ -137,6 +137,9 @@ class Disk {
   /// Sets the outcome of the next crash with Unsynced::chosen: the n-th change counted by
   /// unsynced_change_count() survives if kept[n] is '1'.
   void set_crash_outcome(std::string_view kept) { chosen_crash_outcome_ = kept; }
+  /// Draws an outcome for set_crash_outcome() in which each file keeps all of its unsynced data or
+  /// none, and so does each kind of directory change. Independent draws would rarely give that.
+  [[nodiscard]] std::string draw_all_or_nothing_outcome(Prng& prng) const;
   [[nodiscard]] const std::string& chosen() const { return chosen_crash_outcome_; }
   /// Lists the directory in FileId order, as a driver does at startup.
   void list(std::vector<bitcask::FoundFile>& files) const;

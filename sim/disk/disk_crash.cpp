@@ -78,6 +78,18 @@ u64 Disk::unsynced_change_count() const {
   return count;
 }
 
+std::string Disk::draw_all_or_nothing_outcome(Prng& prng) const {
+  const u64 kept_kinds = prng.next();
+  std::string outcome;
+  for (const DirectoryChange& change : unsynced_directory_changes_) {
+    outcome += (kept_kinds >> static_cast<unsigned>(change.kind) & 1) != 0 ? '1' : '0';
+  }
+  for (const auto& [number, inode] : inodes_) {
+    outcome.append(inode.content->unsynced_change_count(), prng.chance({1, 2}) ? '1' : '0');
+  }
+  return outcome;
+}
+
 void Disk::list(std::vector<bitcask::FoundFile>& files) const {
   files.clear();
   for (const auto& [name, inode] : cached_directory_) {

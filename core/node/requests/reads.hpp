@@ -56,6 +56,7 @@ class Reads {
   /// Stops waiting for this node's own entries, which may never commit after it loses leadership.
   void clear_awaited_entries();
   [[nodiscard]] std::size_t size() const { return waiting_reads_.size() + fetching_reads_.size(); }
+  [[nodiscard]] std::size_t fetching_count() const { return fetching_reads_.size(); }
 
   /// Whether to start a round: reads need a read index, and no round is in flight.
   [[nodiscard]] bool is_read_index_round_due() const {

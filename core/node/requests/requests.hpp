@@ -75,6 +75,7 @@ class Requests {
   [[nodiscard]] std::size_t proposed_request_count() const { return proposals_.size(); }
   [[nodiscard]] std::size_t forwarded() const { return forwards_.size(); }
   [[nodiscard]] std::size_t pending_read_count() const { return reads_.size(); }
+  [[nodiscard]] std::size_t fetching_read_count() const { return reads_.fetching_count(); }
   /// Number of requests in flight, excluding parked ones.
   [[nodiscard]] std::size_t in_flight() const {
     return proposed_request_count() + forwarded() + pending_read_count();

@@ -20,6 +20,8 @@
 #include "sim/systems/full/check/node/probe_sampler.hpp"
 #include "sim/systems/full/check/node/timeout_probe.hpp"
 #include "sim/systems/full/check/node/timestamp_pace.hpp"
+#include "sim/systems/full/check/node/within_limits.hpp"
+#include "sim/systems/full/check/state/divergence_contained.hpp"
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 #include "sim/systems/full/check/state/no_early_expiry.hpp"
 #include "sim/systems/full/check/state/no_false_alarms.hpp"
@@ -28,6 +30,7 @@
 #include "sim/systems/full/check/state/user_invariant.hpp"
 #include "sim/systems/full/check/storage/crash_recovery.hpp"
 #include "sim/systems/full/check/storage/disk_rules.hpp"
+#include "sim/systems/full/check/storage/explained_aborts.hpp"
 #include "sim/systems/full/check/storage/log_end_recorded.hpp"
 #include "sim/systems/full/check/storage/metadata.hpp"
 #include "sim/systems/full/check/storage/refusals.hpp"
@@ -99,6 +102,8 @@ class FullChecks final : public CoreRaftChecks {
   DamageRecord damage_;
   NodeTimelines timelines_;
   ExplainedErrors explained_errors_;
+  ExplainedAborts explained_aborts_;
+  DivergenceContained divergence_contained_;
   OnTime on_time_;
   OperatorModel operator_model_;
   NoFalseRemoval no_false_removal_;
@@ -158,6 +163,7 @@ void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
   if (record.stopped || violation()) return;
   record_finding(check_vote_is_durable(host, view));
   record_finding(bounded_steps_.check_work_budgets(view));
+  record_finding(check_within_limits(view));
   probe_step(world, view);
   if (power_cut_probes_ppm_ != 0 &&
       probe_sampler_.is_due(view, *record.effects, power_cut_probes_ppm_)) {
@@ -172,7 +178,10 @@ void FullChecks::check_causes(const World& world, const StepRecord& record, cons
   timeline.begin_step(record, view);
   record_finding(explained_errors_.observe({world, record, view, timeline, damage_}));
   if (!view.replies.empty()) record_finding(check_change_refusals(world, view, timeline));
+  record_finding(check_read_budget(world.history(), view, timeline));
   timeline.end_step(view);
+  record_finding(explained_aborts_.observe(world.host(view.node), view));
+  record_finding(divergence_contained_.observe(world.host(view.node), view));
   record_finding(on_time_.observe(view, timeline));
 }
 

@@ -47,4 +47,12 @@ bool FullNode::accepts_frame(NodeId from, Bytes frame) const {
   return !ignores(from);
 }
 
+u64 space_reserve_bytes(const node::Node& node) {
+  u64 bytes = 0;
+  for (const auto& [file, size] : node.files()) {
+    if (file.kind == bitcask::FileKind::reserve && file.number == size) bytes = size;
+  }
+  return bytes;
+}
+
 }  // namespace snowflk::sim

@@ -69,6 +69,9 @@ inline const node::Node& full_node(const World& world, NodeId id) {
   return full_node(world.host(id));
 }
 
+/// The size of the node's space reserve file, or 0 if it has none.
+u64 space_reserve_bytes(const node::Node& node);
+
 // The next two functions are also used by the live view of a real cluster.
 NodeStatus status_of(const node::Node& node);
 /// The node's role for display. REQUIRES: it is up and not in Phase::refusing.

@@ -18,15 +18,6 @@ namespace {
 /// Effectively unlimited free space, in units of half the space reserve.
 constexpr u64 kUnlimitedSpaceInHalfReserves = 1'000;
 
-/// The size of the node's space reserve file, or 0 if it has none.
-u64 space_reserve_bytes(const node::Node& node) {
-  u64 bytes = 0;
-  for (const auto& [file, size] : node.files()) {
-    if (file.kind == bitcask::FileKind::reserve && file.number == size) bytes = size;
-  }
-  return bytes;
-}
-
 /// The newest segment that has been or is being compacted out of the Raft log, or 0.
 u64 last_compacted_segment(const node::Node& node) {
   u64 last = 0;

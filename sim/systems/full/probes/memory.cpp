@@ -61,6 +61,9 @@ Size memory_limit_for(std::string_view path, const Size& actual, const World& wo
     const u64 keys = workload.keys + operations;
     size.numbers += kAllowancePerKey * keys;
     size.buffers += kAllowancePerKey * keys + kKeyTableBaseAllowance;
+  } else if (path.starts_with("repairer.scrub")) {  // It lists the records of one keydir table.
+    size.numbers +=
+        2 * sizeof(u64) * std::min(workload.keys + operations, world.options().node.table_keys_max);
   } else if (path.contains("replica.machine")) {
     size.buffers += kStateMachineAllowanceFactor * world.options().node.state_bytes_max;
   } else if (path.starts_with("replicator.gate")) {  // Replies queue up while the disk stalls.

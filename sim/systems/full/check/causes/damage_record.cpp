@@ -32,6 +32,24 @@ bool any_node_may_lack_space(const World& world) {
   return std::ranges::any_of(world.supervisor().hosts(), may_lack_space);
 }
 
+bool may_have_unknown_directory(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  // The node has yet to be added, or was removed before it got to start.
+  const bool awaits_admission =
+      !host.has_started && (node.value > initial_member_count(world.options()) ||
+                            world.membership().index() != LogIndex{});
+  // After an upgrade from a version without ids, a directory that never got a log counts as new.
+  const bool began_without_ids = !has_directory_ids(
+      protocol_version_at(world.options().node.minor, first_version(world.options())));
+  return awaits_admission || began_without_ids || host.may_have_other_directory();
+}
+
+bool may_have_run_older_version(const World& world) {
+  return first_version(world.options()) < 0 ||
+         std::ranges::any_of(
+             world.supervisor().hosts(), [](const Host& host) { return host.newest_version != 0; });
+}
+
 void DamageRecord::observe(const StepView& view) {
   if (view.raft == nullptr || !view.raft->configuration().is_only_voter(view.node)) return;
   sole_voter_mask_ |= node_mask_of(view.node);

@@ -22,6 +22,10 @@ bool may_fail_reads(const Host& host);
 /// Whether the node may say that its disk is full.
 bool may_lack_space(const Host& host);
 bool any_node_may_lack_space(const World& world);
+/// Whether members may disagree with `node` about the id of its data directory.
+bool may_have_unknown_directory(const World& world, NodeId node);
+/// Whether a node may have run an older protocol version than another.
+bool may_have_run_older_version(const World& world);
 
 class DamageRecord {
  public:

@@ -82,4 +82,23 @@ Finding BoundedSteps::check_work_budgets(const StepView& view) {
       fmt::format("applied another entry after it had reached the limit {}", limit_reached));
 }
 
+Finding check_read_budget(const History& history, const StepView& view,
+                          const NodeTimeline& timeline) {
+  if (view.replies.size() < 2 || view.state->options().version < 6) return std::nullopt;
+  u64 served_bytes = 0;  // A read costs at least the size of the value that it returns.
+  for (const node::Reply& reply : view.replies) {
+    const NodeTimeline::Request* request = timeline.request_of(reply);
+    if (request == nullptr || is_error(reply.reply)) continue;
+    if (history.word(history.operation(request->operation), 0) != "GET") continue;
+    if (served_bytes >= view.state->options().bounds.work_per_wake_max) {
+      return make_step_violation(
+          view, "bounded_steps",
+          "served another read after it had reached the limit work_per_wake_max");
+    }
+    const auto decoded = machine::decode_reply(reply.reply);
+    served_bytes += decoded ? decoded->head().bytes.size() : 0;
+  }
+  return std::nullopt;
+}
+
 }  // namespace snowflk::sim

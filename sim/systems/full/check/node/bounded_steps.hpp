@@ -6,8 +6,10 @@
 
 #include <array>
 
+#include "sim/base/history.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
+#include "sim/systems/full/check/causes/node_timeline.hpp"
 
 namespace snowflk::sim {
 
@@ -30,5 +32,9 @@ class BoundedSteps {
   u64 applies_max_;
   u64 reply_bytes_max_;
 };
+
+/// Checks the work budget for reads. REQUIRES: `timeline` has not yet ended the step.
+Finding check_read_budget(const History& history, const StepView& view,
+                          const NodeTimeline& timeline);
 
 }  // namespace snowflk::sim

@@ -16,7 +16,16 @@ namespace {
 std::string describe_effects(const node::Effects& effects) {
   if (!effects.sends.empty()) return fmt::format("sends {}", frame_name(effects.sends[0].frame));
   if (!effects.replies.empty()) return "answers a client";
-  if (!effects.disk.empty() || !effects.reads.empty()) return "uses its disk";
+  if (!effects.reads.empty()) return "reads " + bitcask::file_name(effects.reads[0].file);
+  if (!effects.disk.empty()) {
+    return std::visit(
+        [](const auto& action) {
+          std::string text = fmt::format("starts the disk operation {}", action.kName);
+          if constexpr (requires { action.file; }) text += " on " + bitcask::file_name(action.file);
+          return text;
+        },
+        effects.disk[0].action);
+  }
   return effects.events.empty() && effects.halt.empty() ? "" : "changes its state";
 }
 

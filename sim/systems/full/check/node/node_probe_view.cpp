@@ -42,7 +42,9 @@ void NodeProbeView::crashed(CrashKind kind, Unsynced unsynced, const Disk& disk)
   record.what = NodeCrashed{kind};
   record.stopped = true;
   show(record, {}, &disk);
-  if (kind == CrashKind::machine && unsynced != Unsynced::drawn) {
+  if (kind == CrashKind::machine && unsynced == Unsynced::chosen) {
+    narrate("each file keeps all of its unsynced data, or none");
+  } else if (kind == CrashKind::machine && unsynced != Unsynced::drawn) {
     narrate(fmt::format("all unsynced data is {}", name_of(unsynced)));
   }
 }

@@ -23,11 +23,29 @@ bool is_still_recovering(const StepView& view) {
          (view.state == nullptr || !view.state->is_installing());
 }
 
+/// Returns the text of an alarm about a member's directory or version that nothing explains.
+std::string false_alarm_about_member(const World& world, const StepView& view) {
+  if (world.replay().step) return {};  // A journal does not say what has happened to the peers.
+  std::string alarm;
+  const auto check_directory = [&](NodeId node) {
+    if (may_have_unknown_directory(world, node)) return;
+    alarm = "that the cluster has another data directory on record for node " + text_of(node);
+  };
+  for_each_event(
+      view, [&](const node::MemberRefused& event) { check_directory(event.member); },
+      [&](const node::DirectoryRejected&) { check_directory(view.node); },
+      [&](const node::MemberTooOld& event) {
+        if (may_have_run_older_version(world)) return;
+        alarm = "that node " + text_of(event.member) + " runs too old a version";
+      });
+  return alarm;
+}
+
 }  // namespace
 
 Finding check_alarms(const World& world, const DamageRecord& damage, const StepView& view) {
   const Host& host = world.host(view.node);
-  std::string alarm;
+  std::string alarm = false_alarm_about_member(world, view);
   // Without this check, automatic repair would mask a node that corrupts its own files.
   const bool may_find_damage = may_find_corruption(world, host);
   if (!may_find_damage) view.mark_property_checked("true_alarms");
@@ -44,6 +62,10 @@ Finding check_alarms(const World& world, const DamageRecord& damage, const StepV
       [&](const bitcask::CorruptionFound& event) {
         if (may_find_damage) return;
         alarm = "damage in file " + std::to_string(event.segment);
+      },
+      [&](const node::CorruptValueSkipped& event) {
+        if (may_find_damage || damage.may_have_lost_values(world, view.node)) return;
+        alarm = "that entry " + std::to_string(event.index.value) + " needs a damaged value";
       },
       [&](const node::SnapshotDamaged&) {
         if (!may_find_damage) alarm = "that its snapshot is damaged";

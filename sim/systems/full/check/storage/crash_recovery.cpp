@@ -20,10 +20,8 @@ constexpr u32 kPlainRecoveryStage = 1;
 constexpr u32 kCorruptFileStage = 2;
 
 std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& host) {
-  const node::Phase phase = host.node->phase();
-  const bool participates = phase == node::Phase::running || phase == node::Phase::booting;
   if (!host.has_started || host.lost_state_before_rejoin || host.has_wrong_member_list ||
-      !host.running || !participates) {
+      !host.running || host.node->phase() == node::Phase::waiting) {
     return SkipReason::no_case;
   }
   if (host.runs_older_state_machine(world.options())) return SkipReason::older_release;
@@ -31,15 +29,15 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
   if (host.disk.ignores_syncs() || host.disk.counters().ignored_syncs != 0) {
     return SkipReason::beyond_bounds;
   }
-  if (!host.disk.damages().empty()) return SkipReason::damaged_disk;
+  if (world.options().safety_only && !host.disk.damages().empty()) return SkipReason::beyond_bounds;
   return std::nullopt;
 }
 
 /// Crashes and restarts the node, interrupting recovery up to twice. Returns the number of
 /// interrupted recoveries.
 u64 crash_and_restart(Prng prng, IsolatedNode& isolated_node) {
-  constexpr Unsynced kUnsyncedOutcomes[] = {Unsynced::drawn, Unsynced::drawn, Unsynced::lost,
-                                            Unsynced::kept};
+  constexpr Unsynced kUnsyncedOutcomes[] = {Unsynced::drawn, Unsynced::drawn,  Unsynced::lost,
+                                            Unsynced::kept,  Unsynced::chosen, Unsynced::chosen};
   constexpr u64 kRecoveryOperationsMax = 24;
   const u64 extra_crashes = prng.chance({1, 2}) ? 0 : 1 + prng.below(2);
   for (u64 crashes_left = extra_crashes; crashes_left > 0; --crashes_left) {
@@ -104,7 +102,7 @@ std::string describe_lost_durable_state(const World& world, const Host& host,
     return "it could vote while a leader's lease is still valid";
   }
   // A sole voter can commit more entries in the probe than in the run; the model lacks those.
-  if (node.applied_index() <= expectations.applied &&
+  if (node.applied_index() <= expectations.applied && host.disk.damages().empty() &&
       !has_event<node::CorruptValueSkipped>(isolated_node.events())) {
     expectations.model.observe_probe(node, isolated_node.disk(), view.at,
                                      EventId{world.counters().events}, stage);
@@ -207,6 +205,24 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
   return unnoticed_damage_violation(world, host, failure, damage);
 }
 
+// A node with a damaged disk may refuse to run after a crash, in particular one that interrupts its
+// repair. But it must not run with acknowledged state missing.
+Finding probe_damaged_host(const World& world, const Host& host, u64 probe_seed,
+                           const RecoveryExpectations& expectations, ProbeTrace* trace) {
+  expectations.checked.skip("damage_is_noticed", SkipReason::damaged_disk);
+  IsolatedNode isolated_node{
+      host, world.options(), world.now(), probe_seed,
+      NodeProbeView::begin(trace, world, host.id, "crashes it while its disk is damaged")};
+  crash_and_restart(Prng{probe_seed, 1, 0}, isolated_node);
+  expectations.checked.add_work(isolated_node.work());
+  const std::string failure = describe_lost_durable_state(world, host, isolated_node, expectations,
+                                                          {probe_seed, kPlainRecoveryStage});
+  if (failure.empty()) return std::nullopt;
+  return violation_of("comes_back",
+                      fmt::format("if node {} crashes at {} with a damaged disk, {}", host.id.value,
+                                  text_of(Instant{world.now().value}), failure));
+}
+
 }  // namespace
 
 Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
@@ -217,6 +233,9 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
     return expectations.checked.skip("comes_back", *why);
   }
   expectations.checked.note("comes_back");
+  if (!host.disk.damages().empty()) {
+    return probe_damaged_host(world, host, probe_seed, expectations, trace);
+  }
   IsolatedNode isolated_node{
       host, world.options(), world.now(), probe_seed,
       NodeProbeView::begin(trace, world, host.id, "tests its crash recovery")};

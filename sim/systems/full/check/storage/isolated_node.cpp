@@ -42,6 +42,9 @@ void IsolatedNode::step(const node::Input& input) {
 }
 
 void IsolatedNode::crash(CrashKind kind, Unsynced unsynced) {
+  if (unsynced == Unsynced::chosen) {
+    disk_.set_crash_outcome(disk_.draw_all_or_nothing_outcome(prng_));
+  }
   disk_.crash(kind, unsynced);
   if (view_) view_->crashed(kind, unsynced, disk_);
 }

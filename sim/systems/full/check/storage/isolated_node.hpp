@@ -26,6 +26,7 @@ class IsolatedNode {
   void start(u64 operations_max = UINT64_MAX);
   /// Like run_until_compacted(), but for use after start().
   bool run_background_work();
+  /// With `Unsynced::chosen`, each file keeps all of its unsynced data or none.
   void crash(CrashKind kind, Unsynced unsynced);
   /// Reports a change that the caller has made to disk().
   void narrate(std::string_view text) {

@@ -11,8 +11,6 @@
 namespace snowflk::sim {
 namespace {
 
-/// Sealed segments that a node may retain for its followers (docs/run/STORAGE.md).
-constexpr std::size_t kRetainedSegmentsMax = 8;
 /// Slack: one sealed segment does not trigger a snapshot, and this step may have sealed another.
 constexpr std::size_t kSealedSegmentSlack = 2;
 

@@ -9,6 +9,9 @@
 
 namespace snowflk::sim {
 
+/// Sealed segments that a node may retain for its followers (docs/run/STORAGE.md).
+inline constexpr std::size_t kRetainedSegmentsMax = 8;
+
 class RetentionLimits {
  public:
   Finding observe(const StepView& view);

@@ -1,0 +1,109 @@
+#include "sim/systems/full/check/state/divergence_contained.hpp"
+
+#include <algorithm>
+
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frame_inspection.hpp"
+#include "sim/systems/full/check/causes/damage_record.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u64 kKeySpacePositions = u64{1} << 32;
+
+Violation divergence_violation(const StepView& view, const std::string& what) {
+  return make_step_violation(view, "divergence_contained", what);
+}
+
+bool is_snapshot_chunk(const node::Send& send) {
+  const auto kind = peek_kind(send.frame);
+  return kind == wire::kFrameKindOf<wire::InstallSnapshot> ||
+         kind == wire::kFrameKindOf<wire::InstallState>;
+}
+
+/// The size of the key range whose hashes `frame` carries, or 0 for any other message.
+u64 positions_compared_in(Bytes frame) {
+  if (peek_kind(frame) != wire::kFrameKindOf<wire::ComparisonResult>) return 0;
+  const auto round = peek_fields<wire::ComparisonResult>(frame);
+  return round ? kKeySpacePositions >> node::KeySlice{round->slice}.bits() : 0;
+}
+
+/// The size of the key range of the round that the node has finished or heard of in this step.
+u64 positions_compared_in(const StepView& view) {
+  u64 positions = positions_compared_in(view.received_frame);
+  for (const node::Send& send : view.sends) {
+    positions = std::max(positions, positions_compared_in(send.frame));
+  }
+  return positions;
+}
+
+}  // namespace
+
+Finding DivergenceContained::observe(const Host& host, const StepView& view) {
+  if (!has_divergence_been_reported_ && !has_event<node::StatesCompared>(view.events)) return {};
+  has_divergence_been_reported_ = true;
+  view.mark_property_checked("divergence_contained");
+  const node::Node& node = *view.state;
+  Member& member = members_[view.node.value - 1];
+  if (Finding finding = view.booted ? check_restart(host, view, member) : std::nullopt) {
+    return finding;
+  }
+  const Verdict now{.is_suspect = node.directories().suspect_slice_midpoint() != 0,
+                    .has_diverged = node.directories().state_has_diverged()};
+  if (now.is_suspect && member.current.is_suspect &&
+      std::ranges::any_of(view.sends, is_snapshot_chunk)) {
+    return divergence_violation(view, "sends a snapshot, though its own state may be wrong");
+  }
+  if (now.is_suspect && view.raft != nullptr && !node.comparison().is_state_suspect()) {
+    return divergence_violation(view, "trusts its state, which its directory records as suspect");
+  }
+  const bool is_saved = view.halt.empty() && node.disk_is_idle() && !may_lack_space(host);
+  member.durable = {.is_suspect = now.is_suspect && (member.durable.is_suspect || is_saved),
+                    .has_diverged = now.has_diverged && (member.durable.has_diverged || is_saved)};
+  member.current = now;
+  return check_resolution(view, member);
+}
+
+Finding DivergenceContained::check_restart(const Host& host, const StepView& view,
+                                           const Member& member) {
+  const node::Node& node = *view.state;
+  const bool is_suspect = node.directories().suspect_slice_midpoint() != 0;
+  const bool is_trusted = node.options().clears_suspected_divergence;
+  if (is_trusted && is_suspect) {
+    return divergence_violation(view, "still suspects its state, though the operator trusts it");
+  }
+  if (!has_intact_files(host.disk) || host.may_have_other_directory() ||
+      host.has_wrong_member_list || !view.halt.empty() ||
+      !supports_consistency_checks(node.options())) {
+    return std::nullopt;
+  }
+  if (member.durable.has_diverged && !node.directories().state_has_diverged()) {
+    return divergence_violation(view, "forgets in a restart that its state has diverged");
+  }
+  if (member.durable.is_suspect && !is_suspect && !is_trusted) {
+    return divergence_violation(view, "forgets in a restart that its state is suspect");
+  }
+  return std::nullopt;
+}
+
+// Any key may have caused a difference, so only rounds that cover all keys resolve it. A node may
+// also learn that it is the one to be rebuilt, or become the only member.
+Finding DivergenceContained::check_resolution(const StepView& view, Member& member) {
+  const node::Comparison& comparison = view.state->comparison();
+  const bool is_unresolved = view.raft != nullptr && comparison.has_unresolved_divergence();
+  if (!std::exchange(member.has_unresolved_divergence, is_unresolved)) {
+    member.compared_positions = 0;
+    return std::nullopt;
+  }
+  member.compared_positions += positions_compared_in(view);
+  if (is_unresolved || view.raft == nullptr || member.compared_positions >= kKeySpacePositions ||
+      comparison.differs_from_majority() || view.state->members().ids().size() == 1) {
+    return std::nullopt;
+  }
+  return divergence_violation(view,
+                              "considers a divergence resolved before all keys were compared");
+}
+
+}  // namespace snowflk::sim
