@@ -50,6 +50,7 @@ struct NetworkOptions {
   Duration late_answer_delay = milliseconds(200);
   // Since version 8.
   u32 forged_message_ppm = 0;
+  bool isolated_get_duplicates = false;  // since version 14
   static constexpr auto fields() {
     return field_list(
         Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peer messages that are lost"},
@@ -79,7 +80,11 @@ struct NetworkOptions {
         Field{"late_answer_delay_ns", &NetworkOptions::late_answer_delay,
               "Mean delay of a late duplicate of a reply"},
         Field{"impossible_ppm", &NetworkOptions::forged_message_ppm,
-              "Share of peer messages that are replaced by a message that violates the protocol"});
+              "Share of peer messages that are replaced by a message that violates the protocol"},
+        Field{
+            "isolated_get_duplicates", &NetworkOptions::isolated_get_duplicates,
+            "A node that is cut off from all others still receives late duplicates of the messages "
+            "that were sent to it before"});
   }
 };
 

@@ -5,8 +5,8 @@
 
 namespace snowflk::sim::hunt {
 
-/// A minimized corpus runs in about 15 CPU seconds, and its file is smaller than 300 KB.
-inline constexpr u64 kCorpusWorkMax = 7'000'000;
+/// A minimized corpus runs in about 20 CPU seconds, and its file is smaller than 300 KB.
+inline constexpr u64 kCorpusWorkMax = 9'000'000;
 inline constexpr u64 kCorpusBytesMax = 290'000;
 
 struct MinimizedCorpus {

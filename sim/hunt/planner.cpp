@@ -65,12 +65,11 @@ HuntPlanner::HuntPlanner(const HuntTarget& target, u64 seed,
 }
 
 // Each method gets work in proportion to its recent yield, subject to a minimum share. Fresh seeds
-// get as much as the best method, or the corpus would descend from only a few worlds.
+// get as much as the best method, or the corpus would descend from only a few worlds. So does every
+// method for a black box, whose coverage says too little about which one finds bugs.
 std::size_t HuntPlanner::draw_method() {
-  if (system_of(target_.user_code).tuning().prefers_new_seeds && methods_[0].name == kSeedMethod &&
-      prng_.chance({1, 2})) {
-    return 0;
-  }
+  const bool is_black_box = system_of(target_.user_code).tuning().prefers_new_seeds;
+  if (is_black_box && methods_[0].name == kSeedMethod && prng_.chance({1, 2})) return 0;
   std::vector<u64> weights;
   weights.reserve(methods_.size());
   for (const Method& method : methods_) {
@@ -81,7 +80,8 @@ std::size_t HuntPlanner::draw_method() {
   u64 sum = 0;
   for (std::size_t at = 0; at < weights.size(); ++at) {
     const bool is_secondary_kind = methods_[at].nodes != methods_.front().nodes;
-    const u64 min_weight = best / (methods_[at].name == kSeedMethod ? 1 : kMinimumShareDivisor) /
+    const bool gets_full_share = is_black_box || methods_[at].name == kSeedMethod;
+    const u64 min_weight = best / (gets_full_share ? 1 : kMinimumShareDivisor) /
                            (is_secondary_kind ? kSecondaryKindDivisor : 1);
     const u64 mean_work_per_draw = (methods_[at].work + kPriorRunWork) / (methods_[at].draws + 1);
     sum += 1 + (std::max(weights[at], min_weight) << kWeightFractionBits) / mean_work_per_draw;

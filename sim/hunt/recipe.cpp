@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/log_uniform.hpp"
 #include "sim/base/system.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/swarm/fit.hpp"
@@ -67,13 +68,40 @@ void compress_time(u32 /*number*/, WorldOptions& options) {
   }
 }
 
+/// Replaces the faults with partitions that outlast an election. Meanwhile, a node that is cut off
+/// receives most of its recent messages again, and clients keep asking it.
+void redeliver_during_partitions(u32 number, WorldOptions& options) {
+  Prng prng = stream_of(number, 1, Stream::hunt);
+  const Duration election = options.node.election_timeout_max;
+  options = swarm::with_faults_disabled(options);
+  if (options.node.founders == 0) options.nodes = 3;  // Each partition then isolates one node.
+  options.chaos = election * 10;
+  NetworkOptions& network = options.network;
+  network.straggler_ppm = static_cast<u32>(log_uniform(prng, kMillion / 2, kMillion));
+  network.straggler_delay = log_uniform(prng, election, election * 3);
+  network.isolated_get_duplicates = true;
+  network.delay_min = network.delay_mean = election / 256;
+  options.disk.sync_mean = std::min(options.disk.sync_mean, election / 64);
+  options.faults.cut_mean = log_uniform(prng, election * 2, election * 4);
+  options.faults.partition_every = options.faults.cut_mean;
+  options.workload = {.clients = 6,
+                      .operations = 300,
+                      .keys = 1,
+                      .value_bytes = std::min(options.workload.value_bytes, 16U),
+                      .think_mean = election / 6,
+                      .timeout = election,
+                      .pinned_client_ppm = kMillion / 2,
+                      .readers = 3};
+}
+
 constexpr auto kMutationOperators =
     std::to_array<MutationOperator>({{'r', "redraw", resample_some_options},
                                      {'b', "borrow", crossover},
                                      {'o', "focus", add_profile},
                                      {'c', "calm", reduce_faults},
                                      {'s', "settings", reconfigure},
-                                     {'d', "condense", compress_time}});
+                                     {'d', "condense", compress_time},
+                                     {'y', "redeliver", redeliver_during_partitions}});
 
 const MutationOperator* find_mutation(char letter) {
   const auto* const spec = std::ranges::find(kMutationOperators, letter, &MutationOperator::letter);

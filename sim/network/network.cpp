@@ -96,6 +96,9 @@ SendResult Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule
 // A delayed duplicate bypasses the link's queue. It may arrive after elections and restarts.
 void Network::send_delayed_duplicate(u64 slot, VirtualTime departure, Duration delay,
                                      Schedule& schedule) {
+  Message& message = messages_[slot];
+  message.reaches_isolated_node =
+      options_.isolated_get_duplicates && at(message.from, message.to).state == LinkState::open;
   schedule.push(ScheduledEvent{.at = departure + options_.delay_min + delay,
                                .cause = messages_[slot].cause,
                                .argument = slot,
@@ -184,6 +187,7 @@ u64 Network::store(NodeId from, NodeId to, Bytes frame, EventId cause) {
   message.cause = cause;
   message.lost = false;
   message.damaged = false;
+  message.reaches_isolated_node = false;
   message.impossible = ForgedMessage::none;
   message.bytes.assign(frame.begin(), frame.end());
   return slot;
@@ -201,6 +205,13 @@ void Network::schedule_delivery(Link& link, u64 slot, VirtualTime when, Schedule
 
 // ---- Arriving -------------------------------------------------------------------------------
 
+bool Network::is_isolated(NodeId node) const {
+  for (NodeId from{1}; from.value <= nodes_; ++from.value) {
+    if (from != node && at(from, node).state == LinkState::open) return false;
+  }
+  return true;
+}
+
 Message* Network::handle_arrival(u64 slot) {
   Message& message = messages_[slot];
   Link& link = at(message.from, message.to);
@@ -209,7 +220,8 @@ Message* Network::handle_arrival(u64 slot) {
     release(slot);
     return nullptr;
   }
-  switch (link.state) {
+  const bool passes_cut = message.reaches_isolated_node && is_isolated(message.to);
+  switch (passes_cut ? LinkState::open : link.state) {
     case LinkState::open: counters_.delivered += 1; return &message;
     case LinkState::drop:
       counters_.cut += 1;

@@ -39,9 +39,11 @@ struct Message {
   EventId cause;                                   // the step that sent it
   bool lost = false;                               // dropped in flight by a full queue or a script
   bool damaged = false;                            // a bit is flipped
+  bool reaches_isolated_node = false;              // see `isolated_get_duplicates`
   ForgedMessage impossible = ForgedMessage::none;  // protocol-violating message to substitute
   std::vector<std::byte> bytes;
-  SNOWFLK_STATE(from, to, channel, epoch, cause, lost, damaged, impossible, bytes);
+  SNOWFLK_STATE(from, to, channel, epoch, cause, lost, damaged, reaches_isolated_node, impossible,
+                bytes);
 };
 
 /// The hash that represents a frame in the run's digest. The key is "frame" in ASCII.
@@ -129,6 +131,7 @@ class Network {
 
   [[nodiscard]] Link& at(NodeId from, NodeId to);
   [[nodiscard]] const Link& at(NodeId from, NodeId to) const;
+  [[nodiscard]] bool is_isolated(NodeId node) const;
   bool reserve_queue_slot(Link& link);
   std::optional<Duration> transmission_time(Link& link, VirtualTime now, u64 bytes) const;
   VirtualTime draw_arrival_time(Link& link, VirtualTime departure);

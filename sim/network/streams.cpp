@@ -286,6 +286,7 @@ u64 Streams::store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause
   message.cause = cause;
   message.lost = false;
   message.damaged = false;
+  message.reaches_isolated_node = false;
   message.bytes.assign(frame.begin(), frame.end());
   return slot;
 }

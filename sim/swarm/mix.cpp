@@ -45,15 +45,6 @@ void disable_random_faults(Prng& prng, Ratio keep_probability, WorldOptions& opt
       faults.transfer_every);
 }
 
-/// Disables all faults before a profile is applied. Unrelated faults could depose the leader or
-/// make the strictest checks skip a node.
-void clear_for_profile(WorldOptions& options) {
-  options = with_faults_disabled(options);
-  options.versions.clear();
-  options.node.check_quorum = options.node.leader_stickiness = true;
-  options.workload.readers = 0;
-}
-
 /// Applies a random profile, unless the cluster is too small to tolerate a failed node.
 void apply_random_profile(Prng& prng, GeneratorState& state) {
   const std::span<const StressProfileSpec> profiles = profiles_of(state.generator);
@@ -67,6 +58,13 @@ void apply_random_profile(Prng& prng, GeneratorState& state) {
 }
 
 }  // namespace
+
+void clear_for_profile(WorldOptions& options) {
+  options = with_faults_disabled(options);
+  options.versions.clear();
+  options.node.check_quorum = options.node.leader_stickiness = true;
+  options.workload.readers = 0;
+}
 
 void draw_size_and_duration(GeneratorState& state) {
   constexpr u32 kWeightedClusterSizes[] = {3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 6, 7};
@@ -197,6 +195,7 @@ void draw_long_waits(GeneratorState& state) {
   options.faults.stall_mean = log_uniform(prng, seconds(1), seconds(3));
   options.network.straggler_ppm = static_cast<u32>(log_uniform(prng, 2'000, 20'000));
   options.network.straggler_delay = log_uniform(prng, seconds(2), seconds(6));
+  options.network.isolated_get_duplicates = true;
   if (options.faults.forced_leader_change_every == Duration{0}) {
     options.faults.forced_leader_change_every = log_uniform(prng, milliseconds(500), seconds(3));
   }

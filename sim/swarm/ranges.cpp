@@ -108,6 +108,7 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "power_trials_ppm",
                                                   "connection_trial",
                                                   "colliding_keys",
+                                                  "isolated_get_duplicates",
                                                   "records_log_end"};
 
 /// An option's name and its value, converted to an integer.

@@ -145,6 +145,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_generator_v8_profile,    {15, 48},      has_faults,                 8,  9,       16},
     {draw_storage_profile,         {5, 32},       has_faults,                 9,  9,       1},
     {draw_long_waits,              {1, 8},        tolerates_leader_changes,   14, kLatest, 5},
+    {draw_feature_combination,     {1, 7},        has_faults_and_protocol_v5, 14, kLatest, 6},
     {draw_options_from_ranges,     {2, 3},        has_faults_and_protocol_v5, 13, kLatest, 9},
     {draw_probes,                  {1, 2},        any_world,                  13, kLatest, 10},
     // Limits

@@ -122,6 +122,9 @@ void draw_request_batching(GeneratorState& state);
 void draw_no_check_quorum(GeneratorState& state);
 void draw_randomized_settings(GeneratorState& state);
 
+// combinations.cpp
+void draw_feature_combination(GeneratorState& state);
+
 // mix.cpp
 void draw_size_and_duration(GeneratorState& state);
 void draw_short_run(GeneratorState& state);
@@ -137,6 +140,9 @@ void draw_storage_profile(GeneratorState& state);
 void draw_options_from_ranges(GeneratorState& state);
 void draw_long_waits(GeneratorState& state);
 void draw_probes(GeneratorState& state);
+/// Disables all faults before a profile is applied. Unrelated faults could depose the leader or
+/// make the strictest checks skip a node.
+void clear_for_profile(WorldOptions& options);
 /// Returns `options` without faults. Latencies, the workload and node settings are kept.
 WorldOptions with_faults_disabled(WorldOptions options);
 
