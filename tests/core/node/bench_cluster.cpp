@@ -175,6 +175,7 @@ void BenchCluster::step(u32 node, const node::Input& input) {
   stepped.most_reads = std::max(stepped.most_reads, stepped.effects.reads.size());
   HostDriver driver{.cluster = *this, .self = node, .reads = reads};
   node::perform(stepped.effects, driver);
+  if (stepped.after_step) stepped.after_step();
   for (const bitcask::DiskRead& read : reads) {
     step(node, node::ReadDone{.id = read.id, .bytes = stepped.disk.read(read)});
   }

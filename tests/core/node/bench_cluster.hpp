@@ -57,6 +57,7 @@ struct Host {
   u64 cut_off_at_written = UINT64_MAX;  // it is cut off when bytes_written passes this
   /// Called before each operation. If it returns true, the disk stalls until a restart.
   std::function<bool(const bitcask::DiskAction&)> fails_before;
+  std::function<void()> after_step;  // called before the step's messages are delivered
 };
 
 template <class Wanted>

@@ -56,13 +56,18 @@ struct AuditFixture {
     }
     return done();
   }
+  /// Cuts off the third member, and writes so much that it will need a snapshot.
+  void leave_third_behind() {
+    cluster.host(third).cut_off = true;
+    for (u32 i = 0; i < 60; ++i) {
+      REQUIRE(cluster.ask(leader, {"SET", "other", std::string(10'000, 'v')}) == "+OK");
+    }
+  }
   /// The leader's state is wrong, and the third member, which is cut off, needs a snapshot.
   void dispute_while_third_is_behind() {
     cluster.host(third).cut_off = true;
     diverge(leader);
-    for (u32 i = 0; i < 60; ++i) {
-      REQUIRE(cluster.ask(leader, {"SET", "other", std::string(10'000, 'v')}) == "+OK");
-    }
+    leave_third_behind();
     REQUIRE(until(kRound * 20, [&] { return agreement(leader) == Agreement::no_majority; }));
     cluster.run(kRound * 2);
     REQUIRE(cluster.node(leader).store().floor() > cluster.node(third).applied_index());
@@ -157,6 +162,46 @@ TEST_CASE("a node that suspects divergence sends no snapshot after a restart") {
   at.cluster.run(kRound * 2);
   REQUIRE(at.cluster.node(at.leader).raft()->role() == raft::Role::leader);
   CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
+}
+
+TEST_CASE("a leader that suspects divergence learns that a follower has installed its snapshot") {
+  AuditFixture at;
+  at.leave_third_behind();
+  at.cluster.run(kRound);
+  Host& third = at.cluster.host(at.third);
+  third.after_step = [&] { third.cut_off = events_of<node::SnapshotReceived>(third) != 0; };
+  third.cut_off = false;
+  REQUIRE(at.until(kRound, [&] { return third.cut_off; }));
+  third.after_step = {};
+  REQUIRE(at.cluster.ask(at.leader, {"MSET", "k", "wrong", "k", "right"}) == "+OK");
+  at.cluster.run(milliseconds(100));
+  at.diverge(at.follower);
+  REQUIRE(at.until(kRound * 2, [&] { return at.agreement(at.leader) == Agreement::no_majority; }));
+  third.cut_off = false;
+  at.cluster.run(kRound * 2);
+  CHECK(third.node->applied_index() == at.cluster.node(at.leader).applied_index());
+}
+
+TEST_CASE("a leader whose suspicion ends requests a wake-up for the snapshot that it withheld") {
+  AuditFixture at{5};
+  REQUIRE(at.leader != 5);
+  at.add_keys(3);  // The follower asks to be rebuilt before all keys have been compared.
+  at.cluster.host(at.third).cut_off = true;
+  at.cluster.host(5).loses = wire::kFrameKindOf<wire::CompareRequest>;
+  at.diverge(at.follower);
+  Host& leader = at.cluster.host(at.leader);
+  REQUIRE(at.until(kRound * 20, [&] { return leader.node->comparison().is_state_suspect(); }));
+
+  std::optional<Instant> deadline_when_cleared;
+  leader.after_step = [&] {
+    if (deadline_when_cleared || leader.node->comparison().is_state_suspect()) return;
+    deadline_when_cleared = leader.effects.deadline;
+  };
+  at.cluster.host(5).loses = {};
+  at.cluster.run(kRound * 2);
+  REQUIRE(deadline_when_cleared);
+  CHECK(deadline_when_cleared->value == 0);
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.follower)) == 1);
 }
 
 TEST_CASE("a persisted suspicion of divergence clears when a majority agrees on all keys") {
