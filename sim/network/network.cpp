@@ -79,27 +79,29 @@ SendResult Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule
     result.due = std::max(result.due, due);
     result.copies += 1;
   }
+  const auto duplicate_after = [&](Duration delay) {
+    const VirtualTime due = departure + options_.delay_min + delay;
+    send_delayed_duplicate(store(from, to, frame, cause), due, schedule);
+    result.due = std::max(result.due, due);
+  };
   if (chance_ppm(link.straggler, options_.straggler_ppm)) {
     counters_.delayed_duplicate_count += 1;
-    const Duration delay = geometric(link.straggler, options_.straggler_delay);
-    send_delayed_duplicate(store(from, to, frame, cause), departure, delay, schedule);
+    duplicate_after(geometric(link.straggler, options_.straggler_delay));
   }
   if (options_.late_answer_ppm != 0 && is_reply_frame(frame) &&
       chance_ppm(link.late_answer, options_.late_answer_ppm)) {
     counters_.delayed_reply_copies += 1;
-    const Duration delay = geometric(link.late_answer, options_.late_answer_delay);
-    send_delayed_duplicate(store(from, to, frame, cause), departure, delay, schedule);
+    duplicate_after(geometric(link.late_answer, options_.late_answer_delay));
   }
   return result;
 }
 
 // A delayed duplicate bypasses the link's queue. It may arrive after elections and restarts.
-void Network::send_delayed_duplicate(u64 slot, VirtualTime departure, Duration delay,
-                                     Schedule& schedule) {
+void Network::send_delayed_duplicate(u64 slot, VirtualTime due, Schedule& schedule) {
   Message& message = messages_[slot];
   message.reaches_isolated_node =
       options_.isolated_get_duplicates && at(message.from, message.to).state == LinkState::open;
-  schedule.push(ScheduledEvent{.at = departure + options_.delay_min + delay,
+  schedule.push(ScheduledEvent{.at = due,
                                .cause = messages_[slot].cause,
                                .argument = slot,
                                .node = messages_[slot].to.value,

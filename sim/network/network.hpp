@@ -137,7 +137,7 @@ class Network {
   VirtualTime draw_arrival_time(Link& link, VirtualTime departure);
   void maybe_corrupt(Link& link, Message& message);
   void flip(Message& message, u64 bit);
-  void send_delayed_duplicate(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule);
+  void send_delayed_duplicate(u64 slot, VirtualTime due, Schedule& schedule);
   u64 store(NodeId from, NodeId to, Bytes frame, EventId cause);
   static void order_held_messages(Link& link, ReleaseOrder order);
   void schedule_delivery(Link& link, u64 slot, VirtualTime when, Schedule& schedule);

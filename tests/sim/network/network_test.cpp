@@ -153,6 +153,35 @@ TEST_CASE("A datagram in flight is lost if its link is cut before it arrives") {
   CHECK(bench.network.counters().cut == 1);
 }
 
+TEST_CASE("A send reports when its late duplicate is due") {
+  NetworkOptions options;
+  options.straggler_ppm = 1'000'000;
+  options.straggler_delay = seconds(1);
+  NetworkBench bench{options};
+  const SendResult result = bench.send(1);
+  CHECK(bench.arrivals() == std::vector<unsigned>{1, 1});
+  CHECK(result.due == bench.schedule.now());
+}
+
+TEST_CASE("A late duplicate can reach an isolated node, but passes no other cut") {
+  const auto arrivals = [](bool isolated_get_duplicates, std::initializer_list<NodeId> cut_from) {
+    NetworkOptions options;
+    options.straggler_ppm = 1'000'000;
+    options.straggler_delay = seconds(1);
+    options.isolated_get_duplicates = isolated_get_duplicates;
+    NetworkBench bench{options};
+    bench.send(1);
+    for (const NodeId from : cut_from) {
+      bench.network.set_link(from, kB, LinkState::drop, bench.schedule);
+    }
+    bench.send(2);  // What is sent during the cut never arrives.
+    return bench.arrivals();
+  };
+  CHECK(arrivals(true, {kA, kC}) == std::vector<unsigned>{1});
+  CHECK(arrivals(true, {kA}).empty());
+  CHECK(arrivals(false, {kA, kC}).empty());
+}
+
 TEST_CASE("A cut affects one direction of one link") {
   NetworkBench bench;
   bench.network.set_link(kA, kB, LinkState::drop, bench.schedule);
