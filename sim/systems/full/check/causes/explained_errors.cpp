@@ -93,8 +93,10 @@ bool explains_error(const Step& step, std::string_view text, const Request* requ
   if (text == "ERR unknown command" || text.starts_with("ERR the leader is too old")) {
     return any_node_has_run_older_version(world);
   }
-  if (text.contains("this node does not count"))
+  if (text.contains("too old for its cluster")) return may_have_run_older_version(world);
+  if (text.contains("this node does not count")) {
     return may_have_unknown_directory(world, view.node);
+  }
   return true;  // Admin commands have operator_model.
 }
 
