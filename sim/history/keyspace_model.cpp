@@ -7,6 +7,7 @@
 #include "core/kv/command.hpp"
 #include "core/kv/float_sum.hpp"
 #include "core/kv/glob.hpp"
+#include "sim/history/size_limits.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -163,7 +164,10 @@ class KeyspaceCall {
     keys_.flush();
     out_ += reply::kOk;
   }
-  void keys() { reply_key_list(matching_keys(words_[1])); }
+  void keys() {
+    if (is_listing_over_limit(command_, words_[1], keys_)) return void(out_ += command_.recorded);
+    reply_key_list(matching_keys(words_[1]));
+  }
   void randomkey() {
     std::string chosen{reply::kNil};
     for (const std::string& key : keys_.keys()) {
@@ -176,7 +180,9 @@ class KeyspaceCall {
   /// A SCAN that completes in one call must return all matching keys. Other calls may return any
   /// subset.
   void scan() {
-    std::vector<std::string> found = matching_keys(option("match", "*"));
+    const std::string_view pattern = option("match", "*");
+    if (is_listing_over_limit(command_, pattern, keys_)) return void(out_ += command_.recorded);
+    std::vector<std::string> found = matching_keys(pattern);
     if (!is_keyword(option("type", "string"), "string")) found.clear();
     std::string_view rest = command_.recorded;
     if (words_[1] != "0" && rest.starts_with('-')) return fail(kv::kInvalidCursorText);
@@ -217,6 +223,7 @@ class KeyspaceCall {
         return void(out_ += reply::kAborted);
       }
     }
+    if (is_transaction_over_limit(command_, keys_)) return void(out_ += command_.recorded);
     reply::array(commands.size(), out_);
     for (const Words part : commands) run_subcommand(part);
   }

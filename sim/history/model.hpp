@@ -104,6 +104,8 @@ inline constexpr std::string_view kNotAnInteger =
     "-ERR value is not an integer or out of range\r\n";
 inline constexpr std::string_view kValueTooLong =
     "-ERR string exceeds maximum allowed size (proto-max-bulk-len)\r\n";
+inline constexpr std::string_view kTooManyValues =
+    "-ERR reply is too large: ask for fewer keys at once\r\n";
 inline constexpr std::string_view kOverflow = "-ERR increment or decrement would overflow\r\n";
 inline constexpr std::string_view kDecrementOverflow = "-ERR decrement would overflow\r\n";
 void integer(i64 value, std::string& out);
@@ -122,8 +124,11 @@ concept CommandState = requires(S state, std::size_t at, std::string_view value)
   { state.size() } -> std::convertible_to<std::size_t>;
 };
 
-/// The maximum value size, as documented in docs/run/SERVER.md.
+// The maximum sizes of a value and of a reply, as documented in docs/run/SERVER.md.
 inline constexpr std::size_t kValueBytesMax = 1U << 20;
+inline constexpr std::size_t kReplyBytesMax = 7U << 20;
+/// What an array, and each item in it, adds to the size of a reply.
+inline constexpr std::size_t kReplyItemBytes = 5;
 
 namespace semantics {
 
@@ -199,6 +204,24 @@ void range(const Command& command, S& state, std::string& out) {
   reply::bulk(getrange_substring(state.find(0).value_or(std::string_view{}), *start, *end), out);
 }
 
+/// MGET. A history from another store may show a reply beyond snowflk's limit.
+template <CommandState S>
+void get_all(const Command& command, S& state, std::string& out) {
+  std::size_t bytes = kReplyItemBytes;
+  const std::size_t start = out.size();
+  reply::array(command.key_count(), out);
+  for (std::size_t at = 0; at < command.key_count(); ++at) {
+    const std::optional<std::string_view> value = state.find(at);
+    bytes += kReplyItemBytes + (value ? value->size() : 0);
+    if (bytes > kReplyBytesMax && !command.recorded.starts_with('*')) {
+      out.resize(start);
+      out += reply::kTooManyValues;
+      return;
+    }
+    reply::bulk_or_nil(value, out);
+  }
+}
+
 /// MSETNX: sets all keys, or none if any of them exists.
 template <CommandState S>
 void set_if_none_exists(const Command& command, S& state, std::string& out) {
@@ -254,12 +277,7 @@ void run(const Command& command, S& state, std::string& out) {
     case Verb::decr: return semantics::add(state, -1, out);
     case Verb::incrby:
     case Verb::decrby: return semantics::increment_by_argument(command, state, out);
-    case Verb::mget:
-      reply::array(command.key_count(), out);
-      for (std::size_t at = 0; at < command.key_count(); ++at) {
-        reply::bulk_or_nil(state.find(at), out);
-      }
-      return;
+    case Verb::mget: return semantics::get_all(command, state, out);
     case Verb::mset:
       for (std::size_t at = 0; at < command.key_count(); ++at) {
         state.put(at, command.words[2 * at + 2]);

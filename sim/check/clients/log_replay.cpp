@@ -7,6 +7,7 @@
 #include "core/kv/service.hpp"
 #include "core/kv/watch_table.hpp"
 #include "sim/history/keyspace_model.hpp"
+#include "sim/history/size_limits.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -50,7 +51,10 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   }
   const u32 class_index = find_or_add_class(hash_without_keep_ttl, *command);
   if (hash_without_keep_ttl != *hash) keep_ttl_hashes_.find_or_add(*hash, class_index);
-  if (!command->reads_only()) payload_classes_[class_index].operations.push_back(id);
+  if (command->reads_only()) return;
+  payload_classes_[class_index].operations.push_back(id);
+  const std::string_view reply = history.reply(history.operation(id));
+  if (is_transaction_refusal(reply)) payload_classes_[class_index].command.recorded = reply;
 }
 
 /// Copies the `command.words` array but not the strings, which must outlive the replay.

@@ -11,16 +11,23 @@ namespace {
 
 struct ModelFixture {
   Model model;
-  std::string operator()(const std::string& line) {
+  std::string operator()(const std::string& line, std::string_view recorded = {}) {
     std::vector<std::string> words;
     std::istringstream in{line};
     for (std::string word; in >> word;) words.push_back(word);
     const std::vector<std::string_view> views(words.begin(), words.end());
-    const auto command = parse_command(views);
+    auto command = parse_command(views);
     if (!command) return command.error();
+    command->recorded = recorded;
     return std::string{model.apply(*command)};
   }
 };
+
+std::string times(int count, const std::string& text) {
+  std::string repeated;
+  for (int at = 0; at < count; ++at) repeated += text;
+  return repeated;
+}
 
 }  // namespace
 
@@ -106,6 +113,37 @@ TEST_CASE("the model gives every value the type string") {
   CHECK(redis("TYPE k") == "+none\r\n");
   CHECK(redis("INCR k") == ":1\r\n");
   CHECK(redis("TYPE k") == "+string\r\n");
+}
+
+TEST_CASE("the model refuses an MGET above the reply limit, unless the history has its values") {
+  ModelFixture redis;
+  redis("SETRANGE big 999999 x");
+  CHECK(redis("MGET" + times(7, " big")).starts_with("*7"));
+  CHECK(redis("MGET" + times(7, " big"), reply::kTooManyValues).starts_with("*7"));
+  CHECK(redis("MGET" + times(8, " big")) == reply::kTooManyValues);
+  CHECK(redis("MGET" + times(8, " big"), "*8\r\n").starts_with("*8"));
+}
+
+TEST_CASE("the model accepts the refusal of a listing only at a limit") {
+  const std::string too_large = "-ERR reply is too large: use SCAN\r\n";
+  const std::string too_slow = "-ERR the pattern takes too long to match\r\n";
+  ModelFixture redis;
+  for (int key = 0; key < 120; ++key) {
+    redis("SET " + std::to_string(key) + std::string(64'000, 'a') + " 1");
+  }
+  CHECK(redis("KEYS *", too_large) == too_large);
+  CHECK(redis("KEYS 1*", too_large).starts_with("*31"));
+  CHECK(redis("KEYS 1*", too_slow).starts_with("*31"));
+  CHECK(redis("KEYS 1*", "-ERR KEYS is refused\r\n").starts_with("*31"));
+  CHECK(redis("SCAN 0 MATCH *" + std::string(100, 'a') + "b", too_slow) == too_slow);
+}
+
+TEST_CASE("the model discards a transaction only if it may exceed a limit") {
+  const std::string discarded = "-EXECABORT Transaction discarded\r\n";
+  ModelFixture redis;
+  redis("SETRANGE big 999999 x");
+  CHECK(redis("SNOWFLK.EXEC 2 INCR n" + times(8, " 2 STRLEN big"), discarded) == discarded);
+  CHECK(redis("SNOWFLK.EXEC 2 INCR n 2 STRLEN big", discarded) == "*2\r\n:1\r\n:1000000\r\n");
 }
 
 TEST_CASE("a command that the model does not know is refused with a reason") {
