@@ -81,10 +81,9 @@ struct NetworkOptions {
               "Mean delay of a late duplicate of a reply"},
         Field{"impossible_ppm", &NetworkOptions::forged_message_ppm,
               "Share of peer messages that are replaced by a message that violates the protocol"},
-        Field{
-            "isolated_get_duplicates", &NetworkOptions::isolated_get_duplicates,
-            "A node that is cut off from all others still receives late duplicates of the messages "
-            "that were sent to it before"});
+        Field{"isolated_get_duplicates", &NetworkOptions::isolated_get_duplicates,
+              "The late duplicates of `straggler` and `late_answer` still reach a node whose "
+              "incoming links have all been cut since they were sent"});
   }
 };
 

@@ -307,20 +307,6 @@ inline constexpr auto kProperties = [] {
      "after an injected disk fault, so repairs cannot mask a node that corrupts its own files. It "
      "halts only in a step in which its disk has failed.",
      {PropertyFamily::full, 90}},
-    {"explained_errors", PropertyGroup::clients, "liveness",
-     "Each error reply, report of a full disk, step-down and aborted snapshot transfer has a "
-     "cause: an injected fault, an operator's action, a change of leader, an expired timeout, or a "
-     "limit that is reached.",
-     {PropertyFamily::full, 50}},
-    {"on_time", PropertyGroup::clients, "liveness",
-     "Even during faults, a node answers each request within a few request timeouts, and an idle "
-     "leader expires a key when it is due. Time for which the node was woken late does not count.",
-     {PropertyFamily::full, 90}},
-    {"operator_model", PropertyGroup::clients, "safety",
-     "The members change only as a RAFT.CHANGE command asks, by a model that is independent of the "
-     "core, and no node id is used twice. The replies to RAFT.CHANGE and RAFT.TRANSFER agree with "
-     "the model.",
-     {PropertyFamily::full, 50, with::changes}},
     {"stamps_never_fall", PropertyGroup::storage, "safety",
      "Timestamps in the committed log never decrease, whatever the nodes' clocks do.",
      {PropertyFamily::full, 90}},
@@ -428,6 +414,21 @@ inline constexpr auto kProperties = [] {
     {"client_order", PropertyGroup::clients, "safety",
      "A client's pipelined writes take effect in the order in which it sent them.",
      {PropertyFamily::raft, 90, with::pipelines}, {18}},
+    {"explained_errors", PropertyGroup::clients, "liveness",
+     "Each error reply, report of a full disk, step-down and aborted snapshot transfer has a "
+     "cause: an injected fault, an operator's action, a change of leader, an expired timeout, or a "
+     "limit that is reached.",
+     {PropertyFamily::full, 50}},
+    {"on_time", PropertyGroup::clients, "liveness",
+     "Even during faults, a node answers each request within three times the sum of "
+     "`request_timeout` and `park_timeout`. An idle leader expires a key at most 50 ms late. Time "
+     "for which the node was woken late does not count.",
+     {PropertyFamily::full, 90}},
+    {"operator_model", PropertyGroup::clients, "safety",
+     "The members change only as a RAFT.CHANGE command asks, by a model that is independent of the "
+     "core, and no node id is used twice. The replies to RAFT.CHANGE and RAFT.TRANSFER agree with "
+     "the model.",
+     {PropertyFamily::full, 50, with::changes}},
     {"convergence", PropertyGroup::after_faults, "liveness",
      "Within `converge_within` after faults stop, the cluster has one leader, identical logs and "
      "no waiting clients. Any membership change has completed, and removed nodes know of their "

@@ -23,7 +23,7 @@ void assess_reply_rates(const Evidence& evidence, std::vector<std::string>& warn
     warnings.push_back(
         fmt::format("only {} of {} {} were answered before the faults stopped, so they were hardly "
                     "tested under faults. Check why the nodes refuse or drop them; if they need "
-                    "more time, raise --time-scale or the scenario's duration",
+                    "more time, raise the scenario's duration, or --time-scale for your own nodes",
                     counts.answered_in_faults, counts.sent_in_faults, kind));
   };
   const auto all = evidence.all_operations();

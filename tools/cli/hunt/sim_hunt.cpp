@@ -110,6 +110,11 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   auto options = hunt_options(target, arguments, hunt_target, search);
   if (!options) return options.error();
   if (!arguments.minimized_corpus_path.empty()) {
+    if (const u64 built_in = options->corpus.size() - options->entries_run_first;
+        built_in != 0 && !arguments.corpus.empty()) {
+      print_error(fmt::format(
+          "--distil includes the {} built-in entries; --without corpus leaves them out", built_in));
+    }
     return write_minimized_corpus(arguments.minimized_corpus_path, hunt_target, options->corpus,
                                   search.jobs);
   }
