@@ -113,9 +113,13 @@ says ^OK flushall || fail "a delete fails"
 soon says ^OK set again 1 || fail "writes do not resume after deletes"
 
 echo "== Writes resume with little more free space than the reserve"
-fill
-write_keys last 300 40000 >/dev/null
-says 'disk is full' set refused 1 || fail "the disk does not fill up again"
+fills_up() {
+  fill
+  write_keys last 300 40000 >/dev/null
+  says 'disk is full' set refused 1
+}
+# The node may still be removing the files of the deleted keys, which frees space again.
+soon fills_up || fail "the disk does not fill up again"
 fill
 rm "$disk/spare"
 soon says ^OK set again 2 || fail "writes do not resume with free space"
