@@ -130,9 +130,11 @@ Finding check_replies(const Step& step) {
   return std::nullopt;
 }
 
-/// Whether the step's input is a follower's reply to a heartbeat of the node's current term.
-bool received_heartbeat_reply(const StepView& view) {
+/// Whether the step's input is a follower's reply to a heartbeat of the node's current term. A
+/// follower on an older version does not count, because it may be too old for the cluster.
+bool received_heartbeat_reply(const World& world, const StepView& view) {
   if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::AppendEntriesReply>) return false;
+  if (world.host(view.received_from).version < world.host(view.node).version) return false;
   const auto reply = peek_fields<raft::AppendEntriesReply>(view.received_frame);
   return reply && reply->term == view.term && view.events.empty();
 }
@@ -144,15 +146,16 @@ Finding ExplainedErrors::observe(const Step& step) {
   if (!view.events.empty()) {
     if (Finding finding = check_events(step)) return finding;
   }
-  track_node(view);
+  track_node(step.world, view);
   return view.replies.empty() && view.sends.empty() ? std::nullopt : check_replies(step);
 }
 
-void ExplainedErrors::track_node(const StepView& view) {
+void ExplainedErrors::track_node(const World& world, const StepView& view) {
   Leader& leader = leaders_[view.node.value - 1];
   if (view.role != raft::Role::leader) {
     leader.last_reply_at = {};
-  } else if (received_heartbeat_reply(view) && view.raft->configuration().has(view.received_from)) {
+  } else if (view.raft->configuration().has(view.received_from) &&
+             received_heartbeat_reply(world, view)) {
     leader.last_reply_at[view.received_from.value - 1] = view.clock;
   }
   if (view.booted || (!view.disk_read_in_flight && view.state->disk_is_idle())) {

@@ -28,7 +28,7 @@ class ExplainedErrors {
     std::optional<Instant> disk_busy_since;
   };
 
-  void track_node(const StepView& view);
+  void track_node(const World& world, const StepView& view);
   [[nodiscard]] Finding check_events(const Step& step) const;
   [[nodiscard]] bool explains_step_down(const Step& step, const raft::SteppedDown& event) const;
 

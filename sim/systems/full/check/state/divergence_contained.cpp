@@ -23,18 +23,19 @@ bool is_snapshot_chunk(const node::Send& send) {
          kind == wire::kFrameKindOf<wire::InstallState>;
 }
 
-/// The size of the key range whose hashes `frame` carries, or 0 for any other message.
-u64 positions_compared_in(Bytes frame) {
-  if (peek_kind(frame) != wire::kFrameKindOf<wire::ComparisonResult>) return 0;
-  const auto round = peek_fields<wire::ComparisonResult>(frame);
+/// The size of the key range that `frame` is about, or 0 unless it is a `Message`.
+template <class Message>
+u64 positions_named_in(Bytes frame) {
+  if (peek_kind(frame) != wire::kFrameKindOf<Message>) return 0;
+  const auto round = peek_fields<Message>(frame);
   return round ? kKeySpacePositions >> node::KeySlice{round->slice}.bits() : 0;
 }
 
 /// The size of the key range of the round that the node has finished or heard of in this step.
 u64 positions_compared_in(const StepView& view) {
-  u64 positions = positions_compared_in(view.received_frame);
+  u64 positions = positions_named_in<wire::ComparisonResult>(view.received_frame);
   for (const node::Send& send : view.sends) {
-    positions = std::max(positions, positions_compared_in(send.frame));
+    positions = std::max(positions, positions_named_in<wire::ComparisonResult>(send.frame));
   }
   return positions;
 }
@@ -91,13 +92,21 @@ Finding DivergenceContained::check_restart(const Host& host, const StepView& vie
 // Any key may have caused a difference, so only rounds that cover all keys resolve it. A node may
 // also learn that it is the one to be rebuilt, or become the only member.
 Finding DivergenceContained::check_resolution(const StepView& view, Member& member) {
+  for (const node::Send& send : view.sends) {
+    const u64 requested = positions_named_in<wire::CompareRequest>(send.frame);
+    if (requested != 0) member.requested_positions = requested;
+  }
   const node::Comparison& comparison = view.state->comparison();
   const bool is_unresolved = view.raft != nullptr && comparison.has_unresolved_divergence();
   if (!std::exchange(member.has_unresolved_divergence, is_unresolved)) {
     member.compared_positions = 0;
     return std::nullopt;
   }
-  member.compared_positions += positions_compared_in(view);
+  const u64 positions = positions_compared_in(view);
+  // A leader may end its round in a step that sends no result.
+  const bool ends_own_round = positions == 0 && view.role == raft::Role::leader &&
+                              has_event<node::StatesCompared>(view.events);
+  member.compared_positions += ends_own_round ? member.requested_positions : positions;
   if (is_unresolved || view.raft == nullptr || member.compared_positions >= kKeySpacePositions ||
       comparison.differs_from_majority() || view.state->members().ids().size() == 1) {
     return std::nullopt;
