@@ -72,7 +72,8 @@ bool any_node_has_run_older_version(const World& world) {
 }
 
 /// `request` is null if a peer has forwarded it, so that its age is unknown.
-bool explains_error(const Step& step, std::string_view text, const Request* request) {
+bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_view text,
+                    const Request* request) {
   const World& world = step.world;
   const StepView& view = step.view;
   const Host& host = world.host(view.node);
@@ -93,6 +94,7 @@ bool explains_error(const Step& step, std::string_view text, const Request* requ
   if (text == "ERR unknown command" || text.starts_with("ERR the leader is too old")) {
     return any_node_has_run_older_version(world);
   }
+  if (text.contains("no majority agrees on the time")) return !clocks.holds_for_majority(view);
   if (text.contains("too old for its cluster")) return may_have_run_older_version(world);
   if (text.contains("this node does not count")) {
     return may_have_unknown_directory(world, view.node);
@@ -100,12 +102,12 @@ bool explains_error(const Step& step, std::string_view text, const Request* requ
   return true;  // Admin commands have operator_model.
 }
 
-Finding check_replies(const Step& step) {
+Finding check_replies(const Step& step, const ClockAgreement& clocks) {
   const StepView& view = step.view;
   const auto check = [&](Bytes reply, const Request* request) -> Finding {
     const std::string_view text = node_error_text(reply);
     view.mark_property_checked("explained_errors");
-    if (text.empty() || explains_error(step, text, request)) return std::nullopt;
+    if (text.empty() || explains_error(step, clocks, text, request)) return std::nullopt;
     Violation violation = make_step_violation(
         view, "explained_errors",
         fmt::format("answers \"{}\", but no fault, timeout or limit explains that", text),
@@ -131,10 +133,11 @@ Finding check_replies(const Step& step) {
 }
 
 /// Whether the step's input is a follower's reply to a heartbeat of the node's current term. A
-/// follower on an older version does not count, because it may be too old for the cluster.
-bool received_heartbeat_reply(const World& world, const StepView& view) {
+/// follower that is too old for the leader's log does not count.
+bool received_heartbeat_reply(const StepView& view) {
   if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::AppendEntriesReply>) return false;
-  if (world.host(view.received_from).version < world.host(view.node).version) return false;
+  const u16 version = wire::frame_protocol_version(view.received_frame).value_or(0);
+  if (version < view.state->versions().needed()) return false;
   const auto reply = peek_fields<raft::AppendEntriesReply>(view.received_frame);
   return reply && reply->term == view.term && view.events.empty();
 }
@@ -146,16 +149,17 @@ Finding ExplainedErrors::observe(const Step& step) {
   if (!view.events.empty()) {
     if (Finding finding = check_events(step)) return finding;
   }
-  track_node(step.world, view);
-  return view.replies.empty() && view.sends.empty() ? std::nullopt : check_replies(step);
+  track_node(view);
+  if (view.replies.empty() && view.sends.empty()) return std::nullopt;
+  return check_replies(step, leaders_[view.node.value - 1].clocks);
 }
 
-void ExplainedErrors::track_node(const World& world, const StepView& view) {
+void ExplainedErrors::track_node(const StepView& view) {
   Leader& leader = leaders_[view.node.value - 1];
+  leader.clocks.observe(view);
   if (view.role != raft::Role::leader) {
     leader.last_reply_at = {};
-  } else if (view.raft->configuration().has(view.received_from) &&
-             received_heartbeat_reply(world, view)) {
+  } else if (view.raft->configuration().has(view.received_from) && received_heartbeat_reply(view)) {
     leader.last_reply_at[view.received_from.value - 1] = view.clock;
   }
   if (view.booted || (!view.disk_read_in_flight && view.state->disk_is_idle())) {

@@ -5,6 +5,7 @@
 // follower relays is judged at the leader that sent it.
 #pragma once
 
+#include "sim/systems/full/check/causes/clock_agreement.hpp"
 #include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/check/causes/node_timeline.hpp"
 
@@ -22,13 +23,14 @@ class ExplainedErrors {
   Finding observe(const Step& step);
 
  private:
-  /// What could make a leader step down, on its own clock.
+  /// What could make a leader step down or refuse a command, on its own clock.
   struct Leader {
     std::array<Instant, kNodesMax> last_reply_at{};  // by follower; zero if none in this term
     std::optional<Instant> disk_busy_since;
+    ClockAgreement clocks;
   };
 
-  void track_node(const World& world, const StepView& view);
+  void track_node(const StepView& view);
   [[nodiscard]] Finding check_events(const Step& step) const;
   [[nodiscard]] bool explains_step_down(const Step& step, const raft::SteppedDown& event) const;
 
