@@ -13,7 +13,7 @@
 
 #include "sim/base/violation.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::sim::search {
 

@@ -1,6 +1,6 @@
 #include "sim/search/explain.hpp"
 
-#include "sim/search/rewrites.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
 
 namespace snowflk::sim::search {
 namespace {

@@ -1,6 +1,6 @@
 #include "sim/search/explain_seed.hpp"
 
-#include "sim/search/simpler_options.hpp"
+#include "sim/search/shrink/simpler_options.hpp"
 
 namespace snowflk::sim::search {
 namespace {

@@ -4,8 +4,8 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/search/guarded_run.hpp"
-#include "sim/search/rewrites.hpp"
+#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
 
 namespace snowflk::sim::search {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::sim::search {
 

@@ -9,9 +9,9 @@
 #include "sim/base/workers.hpp"
 #include "sim/journal/pack.hpp"
 #include "sim/scenario/file/write.hpp"
-#include "sim/search/guarded_run.hpp"
-#include "sim/search/rewrites.hpp"
-#include "sim/search/shrink_script.hpp"
+#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
+#include "sim/search/shrink/shrink_script.hpp"
 
 namespace snowflk::sim::search {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::sim::search {
 

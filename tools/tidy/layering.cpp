@@ -69,6 +69,7 @@ const std::array kLayers{
            {"raft", "core_raft", "full", "in_memory", "raft_only", "user", "user_raft",
             "user_store", "maelstrom"}},
     Layers{"sim/scenario", {"syntax"}},
+    Layers{"sim/search", {"recording", "rewrite", "shrink"}},
     Layers{"tools/cli",
            {"base", "run", "node", "gallery", "campaign", "explore", "replay", "shrink", "hunt",
             "check", "tlc", "data", "server", "demo"}},

@@ -6,7 +6,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/explore/strategies.hpp"
 #include "sim/host/shrink/interactive_search_context.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {
 namespace {

@@ -20,7 +20,7 @@
 #include "sim/host/search/time_scale.hpp"
 #include "sim/journal/pack.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {
 

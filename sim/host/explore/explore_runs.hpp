@@ -15,7 +15,7 @@
 #include "sim/host/explore/explore_checkpoint.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/host/run/verdict.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {
 

@@ -10,7 +10,7 @@
 #include "sim/host/run/scope.hpp"
 #include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
-#include "sim/search/shrink_script.hpp"
+#include "sim/search/shrink/shrink_script.hpp"
 
 namespace snowflk::host {
 namespace {

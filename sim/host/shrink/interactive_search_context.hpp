@@ -5,7 +5,7 @@
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/target.hpp"
 #include "sim/host/search/driver.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {
 

@@ -6,14 +6,14 @@
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/shrink/explained_report.hpp"
 #include "sim/search/explain.hpp"
-#include "sim/search/fault_script.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/scenario_export.hpp"
-#include "sim/search/shrink.hpp"
-#include "sim/search/shrink_script.hpp"
-#include "sim/search/simpler_options.hpp"
-#include "sim/search/smaller_world.hpp"
-#include "sim/search/unscript.hpp"
+#include "sim/search/shrink/fault_script.hpp"
+#include "sim/search/shrink/shrink.hpp"
+#include "sim/search/shrink/shrink_script.hpp"
+#include "sim/search/shrink/simpler_options.hpp"
+#include "sim/search/shrink/smaller_world.hpp"
+#include "sim/search/shrink/unscript.hpp"
 
 namespace snowflk::host {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "sim/host/base/files.hpp"
 #include "sim/host/run/loaded_run.hpp"
-#include "sim/search/attempt.hpp"
+#include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {
 

@@ -2,8 +2,8 @@
 #include <map>
 #include <vector>
 
-#include "sim/search/recorder.hpp"
-#include "sim/search/rewrites.hpp"
+#include "sim/search/recording/recorder.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
 #include "sim/search/scenario_export.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"

@@ -1,6 +1,6 @@
 // A recording repeats what a run did to its disks and clocks: the same damage, at the same place,
 // read by the same nodes.
-#include "sim/search/recorder.hpp"
+#include "sim/search/recording/recorder.hpp"
 
 #include <array>
 #include <functional>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/scenario/file/write.hpp"
-#include "sim/search/rewrites.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
 

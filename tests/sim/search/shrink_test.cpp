@@ -5,10 +5,10 @@
 
 #include "sim/search/explain.hpp"
 #include "sim/search/record.hpp"
-#include "sim/search/rewrites.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
 #include "sim/search/scenario_export.hpp"
-#include "sim/search/shrink.hpp"
-#include "sim/search/smaller_world.hpp"
+#include "sim/search/shrink/shrink.hpp"
+#include "sim/search/shrink/smaller_world.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::search {

@@ -1,8 +1,8 @@
 // Shrinking hands parts of a schedule back to the simulator, and leaves the rest scripted.
 #include <algorithm>
 
-#include "sim/search/rewrites.hpp"
-#include "sim/search/unscript.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
+#include "sim/search/shrink/unscript.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::search {

@@ -16,7 +16,7 @@
 #include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/search/explain.hpp"
 #include "sim/search/explain_seed.hpp"
-#include "sim/search/shrink_script.hpp"
+#include "sim/search/shrink/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/shrink/failure_arguments.hpp"

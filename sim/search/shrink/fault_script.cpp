@@ -1,0 +1,133 @@
+#include "sim/search/shrink/fault_script.hpp"
+
+#include <algorithm>
+
+#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/recording/step_helpers.hpp"
+#include "sim/search/rewrite/rewrites.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+using scenario::Step;
+using scenario::Verb;
+
+/// Adds the faults that a schedule expresses only by missing or late steps: partitions and pauses.
+class FaultRecorder final : public scenario::Watcher {
+ public:
+  void event(const World& world, const StepRecord& record) override {
+    schedule_.event(world, record);
+    if (world.healed() && !healed_at_) healed_at_ = world.now();
+    if (healed_at_) return;
+    record_links(world, LinkState::open, Verb::heal);
+    record_links(world, LinkState::drop, Verb::cut);
+    record_links(world, LinkState::jam, Verb::jam);
+    for (const Host& host : world.supervisor().hosts()) {
+      if (std::exchange(is_paused_[host.id], host.paused) == host.paused) continue;
+      steps_.push_back(
+          step_of(host.paused ? Verb::pause : Verb::resume, host.id.value, world.now()));
+    }
+  }
+
+  [[nodiscard]] std::optional<RecordedRun> fault_script(const scenario::Scenario& scenario,
+                                                        const WorldOptions& options) const {
+    RecordedRun run = schedule_.recording(scenario, options, schedule_.saw_healing());
+    if (run.scenario.script.empty()) return std::nullopt;
+    run = with_only_commands_and_faults(run);
+    auto& script = run.scenario.script;
+    Step end = script.back();
+    script.pop_back();
+    end.args<scenario::IntervalArgs>().interval = options.scope.scaled(kDefaultTimeScale);
+    if (healed_at_) {
+      end.args<scenario::IntervalArgs>().interval = Duration{0};
+      end.not_before = *healed_at_;
+    }
+    std::erase_if(script, [](const Step& step) { return step.verb == Verb::give_up; });
+    const std::vector<Step> recorded = std::exchange(script, {});
+    std::ranges::merge(recorded, steps_, std::back_inserter(script), {}, &Step::not_before,
+                       &Step::not_before);
+    script.push_back(end);
+    run.options.network = options.network;
+    run.options.disk = options.disk;
+    return run;
+  }
+
+ private:
+  /// Adds one step for all links that have just changed to `state`.
+  void record_links(const World& world, LinkState state, Verb verb) {
+    Step step{verb};
+    step.not_before = world.now();
+    for (const NodeId from : world.nodes()) {
+      for (const NodeId to : world.nodes()) {
+        if (from == to) continue;
+        LinkState& recorded = links_[{from, to}];
+        LinkState next = world.links().network().link(from, to);
+        // A cut overrides a jam, so it must be healed first.
+        if (recorded == LinkState::drop && next == LinkState::jam) next = LinkState::open;
+        if (next != state || std::exchange(recorded, state) == state) continue;
+        step.links.push_back(
+            {.from = {.number = from.value, .name = {}}, .to = {.number = to.value, .name = {}}});
+      }
+    }
+    if (!step.links.empty()) steps_.push_back(std::move(step));
+  }
+
+  Recorder schedule_;
+  std::optional<VirtualTime> healed_at_;
+  std::vector<Step> steps_;
+  std::map<std::pair<NodeId, NodeId>, LinkState> links_;
+  std::map<NodeId, bool> is_paused_;
+};
+
+}  // namespace
+
+std::optional<RecordedRun> record_fault_script(const scenario::Scenario& scenario,
+                                               const WorldOptions& options, const Failure& failure,
+                                               SearchContext& context) {
+  context.pass = "recording the faults";
+  FaultRecorder recorder;
+  run_guarded(scenario, options, &recorder, context);
+  auto script = recorder.fault_script(scenario, options);
+  if (script && !run_candidate(*script, context).failure.is_same_failure(failure)) script.reset();
+  return script;
+}
+
+void end_early(ShrinkState& best) {
+  if (best.failure().kind == ViolationKind::liveness) return;
+  const auto fails_before = [&](std::size_t end) {
+    RecordedRun candidate = without_steps(*best, end, best.size());
+    candidate.scenario.heal = false;
+    candidate.scenario.script.emplace_back(Verb::run).not_before =
+        best->scenario.script[end].not_before;
+    return best.try_candidates("an earlier end", {candidate});
+  };
+  if (best.size() == 0 || !fails_before(best.size() - 1)) return;
+  for (std::size_t low = 0; low + 1 < best.size();) {
+    const std::size_t middle = (low + best.size() - 1) / 2;
+    if (!fails_before(middle)) low = middle + 1;
+  }
+}
+
+void simplify_network(ShrinkState& best) {
+  const WorldOptions perfect = scenario::fault_free_options(best->scenario);
+  if (best->options.network.delay_mean == Duration{0}) return;
+  std::vector<RecordedRun> candidates(2, *best);
+  candidates[0].options.network = perfect.network;
+  candidates[1].options.network = {.delay_min = best->options.network.delay_min,
+                                   .delay_mean = best->options.network.delay_mean};
+  best.try_candidates("a reliable network", candidates);
+}
+
+void shorten_waits(ShrinkState& best) {
+  const Duration wait_min = best->options.scope.scaled(kDefaultTimeScale);
+  for (std::size_t at = 0; at < best.size();) {
+    RecordedRun candidate = *best;
+    auto& script = candidate.scenario.script;
+    const Duration wait =
+        script[at].not_before - (at == 0 ? VirtualTime{} : script[at - 1].not_before);
+    for (Step& step : std::span{script}.subspan(at)) step.not_before.value -= wait.value / 2;
+    if (wait < wait_min || !best.try_candidates("shorter waits", {candidate})) at += 1;
+  }
+}
+
+}  // namespace snowflk::sim::search
