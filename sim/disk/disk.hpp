@@ -109,7 +109,11 @@ class Disk {
     std::expected<Bytes, bitcask::DiskError> bytes;
   };
   Read finish_read(u64 slot);
-  void drop_read(u64 slot) { reads_.free_slot(slot); }
+  /// Discards a read of a process that has ended.
+  void drop_read(u64 slot) {
+    reads_.free_slot(slot);
+    orphaned_read_count_ -= 1;
+  }
   /// Reads synchronously and without read faults, for checkers. Returns the number of bytes read.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
   [[nodiscard]] std::vector<std::byte> bytes_at(bitcask::FileId file, u64 offset, u64 length) const;
@@ -128,7 +132,8 @@ class Disk {
   /// Selects, as a bitmask, the paused lanes (operation queues) whose first operation the next
   /// crash may partially apply. Has an effect only with DiskOptions::queued_counts_as_in_flight.
   void set_in_flight_lanes(u8 lanes) { in_flight_lanes_ = lanes; }
-  [[nodiscard]] bool is_reading() const { return reads_.in_use() != 0 || !held_reads_.empty(); }
+  /// Whether the running process awaits a read.
+  [[nodiscard]] bool is_reading() const { return reads_.in_use() != orphaned_read_count_; }
   /// Bitmask of the lanes that had an operation in flight at the last crash.
   [[nodiscard]] u8 in_flight_at_crash() const { return lanes_in_flight_at_crash_; }
   /// The number of independent keep-or-lose decisions in a power loss now: one per unsynced
@@ -395,6 +400,7 @@ class Disk {
   Slots<PendingRead> reads_;
   bool reads_are_held_ = false;
   std::vector<HeldRead> held_reads_;  // oldest first
+  u64 orphaned_read_count_ = 0;       // slots of `reads_` that belong to ended processes
   FlatMap<u64, Inode> inodes_;
   Directory cached_directory_;  // includes unsynced changes
   Directory durable_directory_;
@@ -427,7 +433,7 @@ class Disk {
                 read_hit_sector_fault_, fault_injected_, chosen_crash_outcome_, sector_faults_,
                 restorable_files_, damage_records_, scripted_failures_, scripted_read_failures_,
                 in_flight_lanes_, lanes_in_flight_at_crash_, latency_prng_, error_prng_,
-                crash_prng_, writeback_prng_, counters_);
+                crash_prng_, writeback_prng_, counters_, orphaned_read_count_);
 };
 
 }  // namespace snowflk::sim

@@ -20,6 +20,7 @@ void Disk::crash(CrashKind kind, Unsynced unsynced) {
   }
   for (const HeldRead& read : held_reads_) reads_.free_slot(read.slot);
   held_reads_.clear();
+  orphaned_read_count_ = reads_.in_use();
   read_hit_sector_fault_ = false;
   in_flight_lanes_ = kAllLanes;
   if (kind == CrashKind::machine) lose_power(unsynced);

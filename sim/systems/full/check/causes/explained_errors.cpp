@@ -43,7 +43,8 @@ bool has_reached_limit(const Step& step) {
 /// learned that the leader will not answer a forwarded command.
 bool may_abandon_requests(const Step& step) {
   const bool has_left_raft =
-      step.timeline.previous_phase() == node::Phase::running && step.view.raft == nullptr;
+      (step.timeline.previous_phase() == node::Phase::running && step.view.raft == nullptr) ||
+      has_event<node::WithdrewFromRaft>(step.view.events);
   return step.timeline.is_stopping() || has_left_raft ||
          std::holds_alternative<StreamDown>(step.record.what) ||
          peek_kind(step.view.received_frame) == wire::kFrameKindOf<wire::ForwardReply>;

@@ -60,7 +60,9 @@ Finding DivergenceContained::observe(const Host& host, const StepView& view) {
   if (now.is_suspect && view.raft != nullptr && !node.comparison().is_state_suspect()) {
     return divergence_violation(view, "trusts its state, which its directory records as suspect");
   }
-  const bool is_saved = view.halt.empty() && node.disk_is_idle() && !may_lack_space(host);
+  // While booting, a node may have read a verdict that a killed process left unsynced.
+  const bool is_saved = view.halt.empty() && node.phase() != node::Phase::booting &&
+                        node.disk_is_idle() && !may_lack_space(host);
   member.durable = {.is_suspect = now.is_suspect && (member.durable.is_suspect || is_saved),
                     .has_diverged = now.has_diverged && (member.durable.has_diverged || is_saved)};
   member.current = now;
