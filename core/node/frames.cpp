@@ -19,9 +19,14 @@ void Parts::on(const Context& context, const FrameReceived& input) {
   const bool relays_only_forward_replies = phase_ == Phase::booting && requests_.forwarded() > 0;
   const bool accepts_frames =
       phase_ == Phase::running || phase_ == Phase::waiting || is_repairing();
-  if (!accepts_frames && !relays_only_forward_replies) return;
   const NodeId from = input.from;
   const auto frame = wire::decode(options_.cluster, input.frame, options_.version);
+  // A peer may still take this node for the leader that it was before a restart or a corruption.
+  if (phase_ != Phase::running && frame && frame->from == from) {
+    const auto* forward = std::get_if<wire::Forward>(&frame->body);
+    if (forward != nullptr) return Requests::reject_forward(context, from, *forward);
+  }
+  if (!accepts_frames && !relays_only_forward_replies) return;
   if (!frame) return context.emit(FrameRejected{.from = from, .fault = frame.error()});
   if (frame->from != from || frame->from == options_.self) {
     return context.emit(FrameRejected{.from = from, .fault = wire::FrameFault::sender});

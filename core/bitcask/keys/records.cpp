@@ -213,6 +213,7 @@ bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocati
   if (!keydir_.replace(key, from.pack(), to.pack())) return false;
   track_change(key, to.pack());
   cache_.relocate(from, to);
+  relocations_ += 1;
   return true;
 }
 

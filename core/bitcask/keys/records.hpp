@@ -131,6 +131,8 @@ class Records {
 
   /// The bytes of all records that were overwritten or deleted so far.
   [[nodiscard]] u64 dead_bytes() const { return dead_bytes_; }
+  /// The number of values that relocate() has moved so far.
+  [[nodiscard]] u64 relocations() const { return relocations_; }
 
   /// Calls visit(Bytes key, KeyLookup) for each key, in keydir order. Used by checkers.
   template <class Visit>
@@ -161,13 +163,15 @@ class Records {
   Keydir frozen_keys_;                  // `changes_` as of the last freeze()
   u64 frozen_values_not_on_disk_ = 0;
   u64 dead_bytes_ = 0;
+  u64 relocations_ = 0;
   ExpiryTable key_expiries_;
   Keydir changed_expiries_;
   Keydir frozen_expiries_;
   bool cleared_since_freeze_ = false;
   SNOWFLK_STATE(keydir_, cache_, pending_, tracks_modified_keys_, changes_,
                 changed_values_not_on_disk_, frozen_keys_, frozen_values_not_on_disk_, dead_bytes_,
-                key_expiries_, changed_expiries_, frozen_expiries_, cleared_since_freeze_);
+                key_expiries_, changed_expiries_, frozen_expiries_, cleared_since_freeze_,
+                relocations_);
 };
 
 /// Pipelines the keydir updates of a command with many keys. The values bypass the cache so as not

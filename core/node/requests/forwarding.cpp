@@ -50,6 +50,15 @@ void Requests::on_forward(const Dependencies& deps, NodeId from, const wire::For
   }
 }
 
+/// Without this answer, the peer would wait for its timeout and then report an unknown outcome.
+void Requests::reject_forward(const Context& context, NodeId from, const wire::Forward& forward) {
+  SNOWFLK_ASSERT(context.phase != Phase::running);
+  const u64 epoch = context.peers().epoch(from);
+  if (epoch == 0) return;
+  context.answer(Origin::of_peer(from, epoch, ForwardId{forward.id}),
+                 machine::NodeError::no_leader);
+}
+
 void Requests::on_forward_reply(const Context& context, NodeId from,
                                 const wire::ForwardReply& reply) {
   SNOWFLK_ASSERT(from != context.options.self);

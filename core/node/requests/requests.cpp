@@ -72,6 +72,7 @@ void Requests::make_progress(const Dependencies& deps) {
   const Context& context = deps.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
   polled_leadership_ = Leadership::of(context);
+  polled_relocations_ = context.records().relocations();
   blocked_append_bytes_.reset();
   propose_type_upgrade(deps);
   if (deps.membership.directories().is_removed() && !context.is_leader()) {
@@ -103,6 +104,10 @@ void Requests::answer_reads(const Context& context) {
 bool Requests::has_work(const Context& context) const {
   if (polled_leadership_ != Leadership::of(context)) return true;
   if (reads_.is_read_index_round_due() && !context.raft->leader().nobody()) return true;
+  // A parked write verifies its input values again once a merge has moved them.
+  if (write_input_verifier_.active() && polled_relocations_ != context.records().relocations()) {
+    return true;
+  }
   return blocked_append_bytes_ && DiskHealth::has_append_capacity(context, *blocked_append_bytes_);
 }
 

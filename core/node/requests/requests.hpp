@@ -39,6 +39,8 @@ class Requests {
   void on_client_gone(ClientId client);
   /// Handles a client command forwarded by a peer.
   void on_forward(const Dependencies& deps, NodeId from, const wire::Forward& forward);
+  /// Tells the peer that its command was not executed. REQUIRES: the node is not running.
+  static void reject_forward(const Context& context, NodeId from, const wire::Forward& forward);
   void on_forward_reply(const Context& context, NodeId from, const wire::ForwardReply& reply);
   void on_peer_down(const Context& context, const PeerDown& input);
   /// Called on each AppendEntries. Resumes forwarding, which pauses after a rejection.
@@ -160,9 +162,11 @@ class Requests {
   ReachabilityProbe reachability_probe_;
   Leadership polled_leadership_;             // as the last make_progress() found it
   std::optional<u64> blocked_append_bytes_;  // the smallest append for which it found no space
+  u64 polled_relocations_ = 0;               // how many values merges had moved by then
   SNOWFLK_STATE(proposals_, forwards_, parked_requests_, reads_, write_input_verifier_,
                 is_forwarding_paused_, read_id_counter_, next_log_tick_at_, retry_at_,
-                reachability_probe_, polled_leadership_, blocked_append_bytes_);
+                reachability_probe_, polled_leadership_, blocked_append_bytes_,
+                polled_relocations_);
 };
 
 }  // namespace snowflk::node
