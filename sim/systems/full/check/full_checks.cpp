@@ -47,6 +47,15 @@ namespace {
 /// the end of a shrunk schedule. A variant's remainders modulo 2 and 3 select the extra probes.
 constexpr u64 kPowerCutVariants = 6;
 
+bool are_all_connected(const World& world) {
+  for (const NodeId first : world.nodes()) {
+    for (const NodeId second : world.nodes()) {
+      if (first < second && !world.links().streams().stream_is_up(first, second)) return false;
+    }
+  }
+  return true;
+}
+
 class FullChecks final : public CoreRaftChecks {
  public:
   explicit FullChecks(const WorldOptions& options)
@@ -124,6 +133,9 @@ void FullChecks::check_step(const World& world, const StepView& view) {
   check_leadership(view);
   record_finding(full_leader_checker_.observe(view));
   record_finding(pre_vote_rules_.observe(view));
+  if (view.stop_requested && !are_all_connected(world)) {
+    graceful_shutdown_checker_.note_early_stop(view.node);
+  }
   record_finding(graceful_shutdown_checker_.observe(view));
   record_finding(snapshot_rules_.observe(view));
   record_finding(retention_limits_.observe(view));

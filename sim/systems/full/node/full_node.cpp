@@ -27,12 +27,15 @@ void FullNode::after_step(World& world, const node::Effects& /*effects*/) {
 
 void FullNode::complete_view(StepView& view) const {
   view.state = &node_;
-  if (!view.deadline_still_due || view.raft == nullptr) return;
+  if (!view.deadline_still_due) return;
+  const bitcask::Keydir& keydir = node_.replica().records().keydir();
+  // A repair searches one table per step for the key of a corrupt value.
+  if (node_.is_repairing()) view.task_steps_max = keydir.table_number_limit();
+  if (view.raft == nullptr) return;
   // Progress indicator for SpinningNodeChecker: each retry of a merge on a full disk uses a file
   // number.
   view.task = node_.store().next_number();
   // With small per-step limits, a snapshot or merge needs many steps to scan all keys.
-  const bitcask::Keydir& keydir = node_.replica().records().keydir();
   const NodeBounds& bounds = options().bounds;
   view.task_steps_max = 4 * (keydir.size() / bounds.moves_per_step_max +
                              keydir.tables() / bounds.tables_per_step_max);

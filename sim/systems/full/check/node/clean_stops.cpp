@@ -61,7 +61,7 @@ Finding GracefulShutdownChecker::observe(const StepView& view) {
   only_graceful_stops_ &= view.undisturbed;
   // A binary that is too old for its log exits unprompted, which looks like a crash to its peers.
   only_graceful_stops_ &= view.halt.empty() || stop_requested_at_[view.node.value - 1].has_value();
-  if (only_graceful_stops_ && !view.replies.empty()) {
+  if (only_graceful_stops_ && !view.replies.empty() && view.at >= errors_excused_until_) {
     if (Finding finding = check_client_errors(view)) return finding;
   }
   if (!stop_requested_at_[view.node.value - 1]) return std::nullopt;
@@ -71,6 +71,10 @@ Finding GracefulShutdownChecker::observe(const StepView& view) {
   if (view.halt.empty()) return check_stop_deadline(view);
   Finding finding = check_exit(view);
   if (!finding && only_graceful_stops_) finding = check_lingers_after_transfer(view);
+  if ((early_stop_mask_ & node_mask_of(view.node)) != 0) {
+    early_stop_mask_ &= ~node_mask_of(view.node);
+    errors_excused_until_ = view.at + view.state->options().heartbeat_interval;
+  }
   stepped_down_at_[view.node.value - 1].reset();
   stop_requested_at_[view.node.value - 1].reset();
   return finding;

@@ -8,6 +8,7 @@
 
 #include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
+#include "sim/network/cuts.hpp"
 
 namespace snowflk::sim {
 
@@ -15,6 +16,9 @@ class GracefulShutdownChecker {
  public:
   explicit GracefulShutdownChecker(const WorldOptions& options);
 
+  /// Call before observe() if the step's shutdown request comes before all nodes have reconnected.
+  /// They may then hear of the next leader late, and forward a write as this node exits.
+  void note_early_stop(NodeId node) { early_stop_mask_ |= node_mask_of(node); }
   Finding observe(const StepView& view);
 
  private:
@@ -26,6 +30,8 @@ class GracefulShutdownChecker {
 
   Duration grace_period_;
   bool only_graceful_stops_ = false;  // true if graceful stops are the only faults
+  u32 early_stop_mask_ = 0;
+  Instant errors_excused_until_;  // until the peers have noticed the exit after an early stop
   // When each node was asked to stop, on its own clock. Indexed by id - 1.
   std::vector<std::optional<Instant>> stop_requested_at_;
   std::vector<std::optional<Instant>> stepped_down_at_;  // when each stopping leader stepped down
