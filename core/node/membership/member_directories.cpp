@@ -286,7 +286,8 @@ bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {
     if (has_newer_table && peer_handshake.table.has_membership_changed() && own_record == nullptr) {
       latest_state_.table = peer_handshake.table;
     }
-    return !peer_handshake.begun;
+    // Until its own start is durable, a node's answer would ask for an answer in turn.
+    return begun() && !peer_handshake.begun;
   }
   if (!peer_handshake.begun) {
     on_bootstrap_handshake(peer_handshake);

@@ -28,10 +28,12 @@ class Proposals {
   }
 
   /// An entry of `term` was applied at `index`. Calls answer(proposal, executed) for each proposal
-  /// that waits there; `executed` says whether that entry is the one that was proposed.
+  /// whose outcome that decides; `executed` says whether that entry is the one that was proposed.
+  /// Terms never decrease along a log, so no proposal of an earlier term can commit any more.
   template <class Answer>
   void applied(LogIndex index, Term term, Answer answer) {
-    while (!pending_proposals_.empty() && pending_proposals_.front().index < index) {
+    while (!pending_proposals_.empty() &&
+           (pending_proposals_.front().index < index || pending_proposals_.front().term < term)) {
       fail_and_pop_front(answer);
     }
     for (std::size_t at = 0; at < pending_proposals_.size(); ++at) {

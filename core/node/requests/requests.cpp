@@ -52,7 +52,7 @@ void Requests::on_applied(const Context& context, const AppliedEntry& entry) {
   SNOWFLK_ASSERT(entry.index == context.replica.applied());
   proposals_.applied(entry.index, entry.term, [&](const Proposal& proposal, bool executed) {
     if (executed) return context.answer(proposal.origin, entry.reply);
-    // A different entry was committed at the proposal's index, so the proposal never executes.
+    // The committed log excludes the proposal's entry, so the proposal never executes.
     context.answer(proposal.origin, machine::NodeError::entry_overwritten);
   });
 }
