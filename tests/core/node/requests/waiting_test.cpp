@@ -45,7 +45,7 @@ TEST_CASE("a proposal is executed if its own entry is applied at its index") {
   CHECK(proposals.size() == 1);
 }
 
-TEST_CASE("a proposal is overridden if an entry of another term is applied at its index") {
+TEST_CASE("a proposal is overridden as soon as an entry of a later term is applied") {
   Proposals proposals;
   Answers answers;
   proposals.add(proposal(5, 2, 50));
@@ -53,10 +53,18 @@ TEST_CASE("a proposal is overridden if an entry of another term is applied at it
   proposals.add(proposal(5, 4, 51));  // The node leads again after its log was truncated.
   proposals.applied(LogIndex{5}, Term{4}, answers.into());
   CHECK(answers.executed == std::vector<u64>{51});
-  CHECK(answers.overridden == std::vector<u64>{50});
-  proposals.applied(LogIndex{6}, Term{5}, answers.into());
   CHECK(answers.overridden == std::vector<u64>{50, 60});
   CHECK(proposals.size() == 0);
+}
+
+TEST_CASE("an entry of an earlier term overrides only the proposal at its index") {
+  Proposals proposals;
+  Answers answers;
+  proposals.add(proposal(5, 3, 50));
+  proposals.add(proposal(6, 3, 60));
+  proposals.applied(LogIndex{5}, Term{2}, answers.into());
+  CHECK(answers.overridden == std::vector<u64>{50});
+  CHECK(proposals.size() == 1);
 }
 
 TEST_CASE("a proposal of a client that has left gets no reply") {
