@@ -29,7 +29,7 @@ using snowflk::testing::snowflk;
 using snowflk::testing::timeless;
 
 const std::string kRun =
-    "sim campaign run --generator 7 --mode beyond --seeds 101..160 --jobs 2 --ledger --name ";
+    "sim campaign run --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger --name ";
 
 std::string results_path(const Scratch& scratch, const std::string& name,
                          const std::string& shard = "00000-of-00001") {
@@ -113,7 +113,7 @@ std::string ledger_results(const ShardIdentity& identity, u64 ran,
 TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the same seeds") {
   const Scratch scratch;
   const Ran swarm = snowflk(
-      scratch, "sim swarm --generator 7 --mode beyond --seeds 101..160 --jobs 2 --ledger l");
+      scratch, "sim swarm --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger l");
   REQUIRE(swarm.exit == 0);
   const Ran campaign = snowflk(scratch, kRun + "a --twice 50%");
   REQUIRE(campaign.exit == 0);

@@ -92,21 +92,21 @@ TEST_CASE("sim explain says which classes of faults a failing seed needs, and un
 TEST_CASE("if an assertion ends a run, every event before it can be shown") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B29";
-  const Ran found = run_program(scratch, mutant, "sim swarm --generator 7 --seeds 2..2");
+  const Ran found = run_program(scratch, mutant, "sim swarm --generator 7 --seeds 3..3");
   CHECK(found.exit == 7);
-  CHECK(contains(found.out, "its trace: ./snowflk-swarm-seed2.trace "));
-  CHECK(contains(found.out, "to shrink it: snowflk sim shrink ./snowflk-swarm-seed2.trace\n"));
-  CHECK(contains(found.out, "verdict=assertion seed=2 property=assertion\n"));
-  const Ran shown = run_program(scratch, mutant, "sim replay snowflk-swarm-seed2.trace --at 100ms");
+  CHECK(contains(found.out, "its trace: ./snowflk-swarm-seed3.trace "));
+  CHECK(contains(found.out, "to shrink it: snowflk sim shrink ./snowflk-swarm-seed3.trace\n"));
+  CHECK(contains(found.out, "verdict=assertion seed=3 property=assertion\n"));
+  const Ran shown = run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at 100ms");
   CHECK(shown.exit == 0);
   std::smatch last;
   const std::regex end{"the run ends after event (\\d+): assertion failed: "};
   REQUIRE(std::regex_search(shown.err, last, end));
-  CHECK(run_program(scratch, mutant, "sim replay snowflk-swarm-seed2.trace --at " + last[1].str())
+  CHECK(run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at " + last[1].str())
             .exit == 0);
-  CHECK(contains(run_program(scratch, mutant, "sim replay snowflk-swarm-seed2.trace --at 99s").err,
+  CHECK(contains(run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at 99s").err,
                  last[1].str() + " is the last event: the run has none after it"));
-  const Ran twice = run_program(scratch, mutant, "sim bisect snowflk-swarm-seed2.trace");
+  const Ran twice = run_program(scratch, mutant, "sim bisect snowflk-swarm-seed3.trace");
   CHECK(twice.exit == 0);
   CHECK(contains(twice.out, "an assertion ends both runs: A after event " + last[1].str() +
                                 ", B after event " + last[1].str() + "\n"));
