@@ -51,6 +51,7 @@ Violation shutdown_violation(const std::string& message) {
 
 GracefulShutdownChecker::GracefulShutdownChecker(const WorldOptions& options)
     : grace_period_(options.node.election_timeout_max * 4),
+      heartbeat_interval_(options.node.heartbeat_interval),
       only_graceful_stops_(has_only_graceful_stops(options)),
       stop_requested_at_(options.nodes),
       stepped_down_at_(options.nodes) {}
@@ -73,7 +74,7 @@ Finding GracefulShutdownChecker::observe(const StepView& view) {
   if (!finding && only_graceful_stops_) finding = check_lingers_after_transfer(view);
   if ((early_stop_mask_ & node_mask_of(view.node)) != 0) {
     early_stop_mask_ &= ~node_mask_of(view.node);
-    errors_excused_until_ = view.at + view.state->options().heartbeat_interval;
+    errors_excused_until_ = view.at + heartbeat_interval_;
   }
   stepped_down_at_[view.node.value - 1].reset();
   stop_requested_at_[view.node.value - 1].reset();

@@ -29,6 +29,7 @@ class GracefulShutdownChecker {
   [[nodiscard]] Finding check_client_errors(const StepView& view) const;
 
   Duration grace_period_;
+  Duration heartbeat_interval_;       // exceeds every message delay if `only_graceful_stops_`
   bool only_graceful_stops_ = false;  // true if graceful stops are the only faults
   u32 early_stop_mask_ = 0;
   Instant errors_excused_until_;  // until the peers have noticed the exit after an early stop
