@@ -112,8 +112,8 @@ std::string ledger_results(const ShardIdentity& identity, u64 ran,
 
 TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the same seeds") {
   const Scratch scratch;
-  const Ran swarm = snowflk(
-      scratch, "sim swarm --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger l");
+  const Ran swarm =
+      snowflk(scratch, "sim swarm --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger l");
   REQUIRE(swarm.exit == 0);
   const Ran campaign = snowflk(scratch, kRun + "a --twice 50%");
   REQUIRE(campaign.exit == 0);
