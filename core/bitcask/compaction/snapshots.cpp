@@ -11,7 +11,9 @@ namespace {
 /// Wasted space in hint files that is always tolerated.
 constexpr u64 kHintSlackBytes = kProductionBounds.hints_max * kBlockBytes;
 
-bool uses_state_hints(const Store& store) { return store.newest_format() > kSmallLengthsFormat; }
+bool has_frozen_keys(const Records& records) {
+  return records.frozen_keys().size() + records.frozen_expiries().size() != 0;
+}
 
 KeyCount count_keys(const Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
@@ -73,8 +75,9 @@ void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedF
 }
 
 bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& store, Output out) {
-  const bool separate_state_hint =
-      uses_state_hints(store) && state_.size() > store.bounds().inline_state_bytes_max;
+  const bool separate_state_hint = has_frozen_keys(records) &&
+                                   store.newest_format() > kSmallLengthsFormat &&
+                                   state_.size() > store.bounds().inline_state_bytes_max;
   if (!file_.done()) {
     if (is_writing_state_hint_) {
       return file_.make_progress(now, {.keys = Keydir{0}, .state = state_}, store, out);
@@ -137,9 +140,9 @@ bool Snapshotter::make_progress(Instant now, const LogRetention& retention, Reco
                   .retain_entries_after = retention.after,
                   .sealed_segments_to_keep = retention.segments,
                   .key_count = key_count_,
-                  .drops_last_hint = has_state_hint_ && uses_state_hints(store)},
+                  .drops_last_hint = has_state_hint_},
                  out);
-      has_state_hint_ = std::exchange(is_writing_state_hint_, false);
+      has_state_hint_ = std::exchange(is_writing_state_hint_, false) || !has_frozen_keys(records);
       merged_ = {};
       has_corrupt_hints_ = has_corrupt_hints_ && !is_full_snapshot_;
       records.release_frozen_keys();

@@ -11,8 +11,8 @@
 // the set of modified keys at the snapshot index, and writes those.
 //
 // The last hint also holds the state other than keys. If that state is large, it goes into a
-// separate hint, which the next snapshot removes; otherwise old copies would pile up on a full
-// disk.
+// separate hint. The next snapshot removes a last hint that has no keys; otherwise such hints would
+// pile up on a full disk, where a full snapshot may not fit.
 //
 // A snapshot takes effect when the manifest lists it. The manifest then also proves that the
 // batches that the snapshot refers to were durable.

@@ -36,9 +36,11 @@ void FullNode::complete_view(StepView& view) const {
   // number.
   view.task = node_.store().next_number();
   // With small per-step limits, a snapshot or merge needs many steps to scan all keys.
+  // After a restart, a merge repeats the scan for each group of records whose sizes it must read.
   const NodeBounds& bounds = options().bounds;
-  view.task_steps_max = 4 * (keydir.size() / bounds.moves_per_step_max +
-                             keydir.tables() / bounds.tables_per_step_max);
+  const u64 scans = 4 + 2 * (keydir.size() / bounds.merge_records_max);
+  view.task_steps_max = scans * (keydir.size() / bounds.moves_per_step_max +
+                                 keydir.tables() / bounds.tables_per_step_max);
 }
 
 bool FullNode::accepts_frame(NodeId from, Bytes frame) const {

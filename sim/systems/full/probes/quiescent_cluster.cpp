@@ -62,16 +62,24 @@ void drain_requests(QuiescentProbe& probe) {
                           probe.options().election_timeout_max * repair_timeouts}));
 }
 
-/// A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries
-/// until it answers the next heartbeat. Wait for such messages to arrive.
-void drain_old_messages(QuiescentProbe& probe) {
+/// Runs until all scheduled events of this kind have happened.
+void drain(QuiescentProbe& probe, EventKind kind) {
   const World& world = probe.world();
-  if (world.options().faults.upgrade_every == Duration{0}) return;
-  VirtualTime last_arrival = world.now();
+  VirtualTime last = world.now();
   for (const ScheduledEvent& scheduled_event : world.schedule().events_in_order()) {
-    if (scheduled_event.kind == EventKind::datagram) last_arrival = scheduled_event.at;
+    if (scheduled_event.kind == kind) last = scheduled_event.at;
   }
-  probe.run_for(last_arrival - world.now() + probe.heartbeat() * 2);
+  probe.run_for(last - world.now() + probe.heartbeat() * 2);
+}
+
+/// Waits for the delays that were injected before the world healed.
+void drain_delayed_events(QuiescentProbe& probe) {
+  const WorldOptions& options = probe.world().options();
+  // A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries
+  // until it answers the next heartbeat.
+  if (options.faults.upgrade_every != Duration{0}) drain(probe, EventKind::datagram);
+  // A slow read can hold up a merge for seconds without delaying any client.
+  if (options.disk.slow_read_ppm != 0) drain(probe, EventKind::read_done);
 }
 
 void await_state_comparison(QuiescentProbe& probe) {
@@ -99,7 +107,7 @@ void skip_quiescent_probes(SkipReason why, CheckedProperties& checked) {
 Finding probe_quiescent_cluster(const World& world, Checks& checks, ProbeTrace* trace) {
   QuiescentProbe probe{world, checks, trace};
   probe.begin_stage("writes through each member and lets the cluster settle");
-  drain_old_messages(probe);
+  drain_delayed_events(probe);
   drain_requests(probe);
   probe.begin_stage("lets keys expire");
   if (!probe.finding()) probe.record_finding(check_expiry(probe));

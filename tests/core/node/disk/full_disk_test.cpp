@@ -102,6 +102,24 @@ TEST_CASE("deletions leave space for the snapshot that frees their own log") {
   CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
 }
 
+TEST_CASE("deletions that change no key add no hint files on a full disk") {
+  BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
+  fill_up(cluster);
+  const bitcask::Store& store = cluster.node(1).store();
+  const auto take_snapshots = [&](u64 count) {
+    const u64 target = store.snapshots() + count;
+    for (u32 sent = 0; store.snapshots() < target; ++sent) {
+      REQUIRE(sent < 1'000);
+      REQUIRE(cluster.ask(1, {"DEL", std::string(3'000, 'k')}) == ":0");
+    }
+  };
+  take_snapshots(4);
+  const std::size_t hints = store.manifest().hints.size();
+  take_snapshots(9);
+  CHECK(cluster.node(1).is_full());
+  CHECK(store.manifest().hints.size() == hints);
+}
+
 TEST_CASE("a full node leaves space for the table of watches") {
   BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
   cluster.ask(cluster.elect(), {"SNOWFLK.WATCH", "k"});
