@@ -36,7 +36,8 @@ std::string text_of(Instant at) {
   return std::to_string(at.value / 1'000'000'000) + "." + digits + " s";
 }
 
-std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events) {
+std::optional<wire::FrameFault> frame_rejection(const StepEvents& events) {
+  if (!events.has<node::FrameRejected>()) return std::nullopt;
   for (const node::Event& event : events) {
     if (const auto* rejected = get_event_if<node::FrameRejected>(event)) return rejected->fault;
   }

@@ -15,6 +15,7 @@
 #include "core/raft/raft.hpp"
 #include "sim/base/checked_properties.hpp"
 #include "sim/base/forged_messages.hpp"
+#include "sim/base/step_events.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/base/violation.hpp"
 
@@ -28,7 +29,7 @@ struct StepView {
   NodeId node;
   Instant at;     // global virtual time
   u64 event = 0;  // the world's id of this step's event
-  std::span<const node::Event> events;
+  StepEvents events;
   std::span<const node::Send> sends;
   std::span<const node::Reply> replies;
   std::span<const bitcask::DiskRead> reads;
@@ -76,43 +77,18 @@ u64 estimate_step_cost(const node::Effects& effects);
 /// The result of a checker: a violation, or nullopt if the step is correct.
 using Finding = std::optional<Violation>;
 
-/// Like std::visit, but without a jump table, so ignored alternatives compile to nothing. Checkers
-/// ignore most event types.
-template <class Visit, class... Ts>
-[[gnu::always_inline]] inline void visit_inline(const std::variant<Ts...>& value, Visit&& visit) {
-  ((std::holds_alternative<Ts>(value) ? void(visit(*std::get_if<Ts>(&value))) : void()), ...);
-}
-
-/// Passes each event of the step to the handler for its type, if there is one.
+/// Passes each event of the step to the handler for its type, if there is one. The handlers'
+/// parameter types are the checker's subscription: a step without such events is skipped.
 template <class... Handlers>
 void for_each_event(const StepView& view, Handlers... handlers) {
-  const Overloaded visit{handlers..., [](const auto&) {}};
-  for (const node::Event& node_event : view.events) {
-    visit_inline(node_event, [&](const auto& module) { visit_inline(module, visit); });
-  }
-}
-
-/// Returns the event as a `T`, or null if it has another type.
-template <class T>
-const T* get_event_if(const node::Event& event) {
-  const T* found = nullptr;
-  const Overloaded visit{[&](const T& matching_event) { found = &matching_event; },
-                         [](const auto&) {}};
-  visit_inline(event, [&](const auto& module) { visit_inline(module, visit); });
-  return found;
-}
-
-template <class T>
-bool has_event(std::span<const node::Event> events) {
-  return std::ranges::any_of(
-      events, [](const node::Event& event) { return get_event_if<T>(event) != nullptr; });
+  view.events.for_each(handlers...);
 }
 
 /// Whether the node received an AppendEntries from its current leader in this step.
 bool received_leader_append(const StepView& view);
 
 /// Returns why the node rejected the received frame, or nullopt if it did not.
-std::optional<wire::FrameFault> frame_rejection(std::span<const node::Event> events);
+std::optional<wire::FrameFault> frame_rejection(const StepEvents& events);
 
 // Marked cold to keep message formatting out of the hot path.
 /// Formats a node id as a decimal number.
