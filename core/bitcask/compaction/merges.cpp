@@ -213,8 +213,11 @@ void Merger::advance_copy(Instant now, const Store& store, Output out) {
     if (std::ranges::any_of(file_usages_, &FileUsage::is_merge_input)) {
       return finish(false, store.bounds());
     }
-    // A smaller merge may fit.
-    merge_policy_.copy_bytes_max = std::min(merge_policy_.copy_bytes_max, file_.size()) * 2 / 3;
+    // If this failure has released the reserve, the same merge may fit now; else a smaller one may.
+    const bool has_gained_reserve =
+        merge_policy_.copy_bytes_max == UINT64_MAX && store.sizes().headroom != 0;
+    merge_policy_.copy_bytes_max = std::min(merge_policy_.copy_bytes_max, file_.size());
+    if (!has_gained_reserve) merge_policy_.copy_bytes_max = merge_policy_.copy_bytes_max * 2 / 3;
     file_.close();
     return restart_measuring();
   }

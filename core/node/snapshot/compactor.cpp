@@ -109,7 +109,7 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   if (idle && merge_is_due(context)) {
     snapshots_at_last_merge_ = store.snapshots();
     merger_.begin(records, store, is_merging_manually() || node_status.disk_space.is_full,
-                  disk_space / 4 * 3);
+                  node_status.disk_space.is_full ? disk_space / 4 * 3 : UINT64_MAX);
   }
   if (merger_.make_progress(context.now, records, store, out)) is_mid_task_ = true;
   if (context.options.copies_hints) {

@@ -62,12 +62,15 @@ void drain_requests(QuiescentProbe& probe) {
                           probe.options().election_timeout_max * repair_timeouts}));
 }
 
-/// Runs until all scheduled events of this kind have happened.
+/// Runs until all scheduled events of this kind have happened, except on nodes that have failed
+/// permanently: a read from a stalled disk never ends.
 void drain(QuiescentProbe& probe, EventKind kind) {
   const World& world = probe.world();
   VirtualTime last = world.now();
   for (const ScheduledEvent& scheduled_event : world.schedule().events_in_order()) {
-    if (scheduled_event.kind == kind) last = scheduled_event.at;
+    if (scheduled_event.kind == kind && !world.has_permanent_fault(NodeId{scheduled_event.node})) {
+      last = scheduled_event.at;
+    }
   }
   probe.run_for(last - world.now() + probe.heartbeat() * 2);
 }
