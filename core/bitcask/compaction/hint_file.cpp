@@ -47,7 +47,7 @@ void HintFileWriter::create(const Content& content, Store& store, Output out) {
   u64 bytes = max_file_size(content);
   // Leave space for keys that are added during the write.
   if (content.changed != nullptr && !store.is_log_idle()) bytes += bytes / 4;
-  file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
+  file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out, content.headroom);
 }
 
 /// Whether keydir tables remain to be written. A table that splits after encoding has finished is

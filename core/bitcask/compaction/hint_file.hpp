@@ -22,6 +22,7 @@ class HintFileWriter {
     /// twice if both files listed it.
     const Keydir* changed = nullptr;
     const Keydir* expiries = nullptr;
+    u64 headroom = 0;  // free space that must remain after the file is created
   };
 
   /// Returns an upper bound on the file size needed for `content`.

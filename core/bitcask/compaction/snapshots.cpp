@@ -15,6 +15,12 @@ bool has_frozen_keys(const Records& records) {
   return records.frozen_keys().size() + records.frozen_expiries().size() != 0;
 }
 
+u64 next_manifest_bytes_max(const Store& store) {
+  std::vector<std::byte> encoded;
+  encode_manifest(store.manifest(), encoded);
+  return align_up(encoded.size(), kBlockBytes) + kBlockBytes;
+}
+
 KeyCount count_keys(const Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
   return {.keys = static_cast<u32>(keys.size()),
@@ -78,14 +84,28 @@ bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& 
   const bool separate_state_hint = has_frozen_keys(records) &&
                                    store.newest_format() > kSmallLengthsFormat &&
                                    state_.size() > store.bounds().inline_state_bytes_max;
+  // If the hint of the unmodified keys leaves no space for the other hints and the manifest, give
+  // it up. The others alone are an incremental snapshot.
+  const bool can_fall_back =
+      hints_.size() > (is_writing_state_hint_ ? 1U : 0U) && !has_corrupt_hints_;
+  const u64 headroom =
+      can_fall_back && store.sizes().headroom != 0 ? next_manifest_bytes_max(store) : 0;
+  if (file_.lacks_space() && can_fall_back) {
+    store.discard({FileKind::hint, hints_.front().number});
+    hints_.erase(hints_.begin());
+    is_full_snapshot_ = false;
+    full_snapshot_lacked_space_ = true;
+  }
   if (!file_.done()) {
     if (is_writing_state_hint_) {
-      return file_.make_progress(now, {.keys = Keydir{0}, .state = state_}, store, out);
+      return file_.make_progress(now, {.keys = Keydir{0}, .state = state_, .headroom = headroom},
+                                 store, out);
     }
     return file_.make_progress(now,
                                {.keys = records.frozen_keys(),
                                 .state = separate_state_hint ? Bytes{} : state_,
-                                .expiries = &records.frozen_expiries()},
+                                .expiries = &records.frozen_expiries(),
+                                .headroom = headroom},
                                store, out);
   }
   hints_.push_back(file_.manifest_entry());

@@ -30,7 +30,10 @@ void FullNode::complete_view(StepView& view) const {
   if (!view.deadline_still_due) return;
   const bitcask::Keydir& keydir = node_.replica().records().keydir();
   // A repair searches one table per step for the key of a corrupt value.
-  if (node_.is_repairing()) view.task_steps_max = keydir.table_number_limit();
+  if (node_.is_repairing()) {
+    view.task = 0;  // Steps of an interrupted merge do not count against the repair.
+    view.task_steps_max = keydir.table_number_limit();
+  }
   if (view.raft == nullptr) return;
   // Progress indicator for SpinningNodeChecker: each retry of a merge on a full disk uses a file
   // number.

@@ -28,6 +28,11 @@ bool all_have_applied(const QuiescentProbe& probe) {
   });
 }
 
+/// Into how many merges `merge_records_max` splits a merge of all keys.
+u64 merge_parts(const node::Node& node) {
+  return 1 + node.replica().records().keydir().size() / node.options().bounds.merge_records_max;
+}
+
 void check_one_read(QuiescentProbe& probe, NodeId recipient) {
   probe.expect(
       probe.request_succeeds(recipient, kProbeRead),
@@ -62,8 +67,9 @@ void check_one_write(QuiescentProbe& probe, NodeId recipient) {
     // snapshot may trigger a merge, which triggers another snapshot.
     const u64 snapshots_taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
-    const u64 syncs_allowed = std::clamp(kSyncsPerSnapshotMax * snapshots_taken,
-                                         kSyncsWithSnapshotMax, kSyncsWithMergesMax);
+    const u64 syncs_allowed =
+        std::clamp(kSyncsPerSnapshotMax * snapshots_taken, kSyncsWithSnapshotMax,
+                   kSyncsWithMergesMax * merge_parts(full_node(world, node)));
     const u64 log_end_writes = probe.options().records_log_end ? 1 : 0;
     const bool within_limit = probe.options().compacts
                                   ? syncs <= syncs_allowed + log_end_writes

@@ -120,6 +120,49 @@ TEST_CASE("deletions that change no key add no hint files on a full disk") {
   CHECK(store.manifest().hints.size() == hints);
 }
 
+TEST_CASE("a snapshot leaves out the unmodified keys if the rest would not fit beside them") {
+  // The hint of all keys takes about 10 blocks, so each later file is the first not to fit once.
+  const u64 free_blocks = GENERATE(range(4U, 18U));
+  CAPTURE(free_blocks);
+  BenchCluster cluster{1, 1ULL << 20, [](Host& host) {
+                         host.options.reserves = true;
+                         host.options.bounds.hints_max = 2;
+                       }};
+  cluster.elect();
+  for (u32 key = 0; key < 2'000; ++key) cluster.request(1, {"SET", std::to_string(key), "old"});
+  cluster.settle();
+  cluster.step(1, node::Compact{});
+  cluster.run(seconds(1));
+  cluster.ask(1, {"DEL", "1"});
+  cluster.ask(1, {"SET", "2", "new"});
+  cluster.run(seconds(1));
+
+  // Another program takes the free space, and then most of the released reserve.
+  Host& host = cluster.host(1);
+  host.disk.set_capacity(host.disk.used());
+  bool has_taken_reserve = false;
+  host.fails_before = [&](const bitcask::DiskAction&) {
+    const u64 capacity = host.disk.used() + free_blocks * bitcask::kBlockBytes;
+    const bool is_released = std::ranges::any_of(host.disk.files(), [](const auto& found) {
+      return found.file.kind == bitcask::FileKind::reserve && found.size == 0;
+    });
+    if (is_released && !std::exchange(has_taken_reserve, true)) host.disk.set_capacity(capacity);
+    return false;
+  };
+  cluster.step(1, node::Compact{});
+  cluster.run(seconds(1));
+  REQUIRE(has_taken_reserve);
+  cluster.ask(1, {"DEL", "3"});
+  cluster.run(seconds(2));
+  CHECK(cluster.node(1).store().snapshot() == cluster.node(1).applied_index());
+
+  host.disk.set_capacity(UINT64_MAX);
+  cluster.restart(1);
+  cluster.elect();
+  CHECK(cluster.ask(1, {"DBSIZE"}) == ":1998");
+  CHECK(cluster.ask(1, {"GET", "2"}) == bulk("new"));
+}
+
 TEST_CASE("a full node leaves space for the table of watches") {
   BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
   cluster.ask(cluster.elect(), {"SNOWFLK.WATCH", "k"});
