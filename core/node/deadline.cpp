@@ -48,6 +48,7 @@ bool Parts::has_work_while_running(const Context& context) const {
   const bool can_compact =
       options_.compacts && (is_space_probe_wanted(context) ||
                             catch_up_.exceeds_retention_limit(context, disk_.disk_space()) ||
+                            (catch_up_.awaits_compaction() && compactor_.is_idle(context)) ||
                             compactor_.has_work(context, membership_, compactor_status(context)));
   return can_apply || can_compact || replicator_.has_durable_message(store_) ||
          membership_.version_to_activate(context) != 0 || requests_.has_work(context) ||

@@ -172,7 +172,7 @@ void Parts::compact(const Context& context) {
   catch_up_.enforce_retention_limit(context, disk_.disk_space());
   const Compactor::Outcome outcome =
       compactor_.make_progress(context, membership_, compactor_status(context));
-  if (outcome.compaction_idle) catch_up_.on_compaction_idle();
+  if (compactor_.is_idle(context)) catch_up_.on_compaction_idle();
   if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
 

@@ -46,6 +46,7 @@ class CatchUp {
   /// Called when compaction is idle, which means that an aborted transfer's files have been
   /// removed.
   void on_compaction_idle() { lagging_followers_.on_merges_done(); }
+  [[nodiscard]] bool awaits_compaction() const { return lagging_followers_.awaits_merges(); }
 
   // ---- Snapshot transfers (catch_up.cpp) -----------------------------------------------------
 

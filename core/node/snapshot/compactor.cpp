@@ -117,8 +117,6 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
                                !node_status.disk_space.is_full && !snapshotter_.has_corrupt_hints(),
                                store, out);
   }
-  outcome.compaction_idle =
-      can_begin_merge(store) && !merge_is_due(context) && merger_.ready().empty();
   if (store.snapshots() == reported_snapshots_) return outcome;
   reported_snapshots_ = store.snapshots();
   context.emit(SnapshotTaken{.index = store.snapshot(), .floor = store.floor()});

@@ -26,8 +26,7 @@ class Compactor {
     std::span<const bitcask::FoundFile> files;
   };
   struct Outcome {
-    bool compaction_idle = false;  // no snapshot or merge is running or due
-    bool took_snapshot = false;    // the log was compacted up to the store's floor()
+    bool took_snapshot = false;  // the log was compacted up to the store's floor()
   };
 
   void start(const Context& context, bool last_hint_has_no_keys) {
@@ -79,6 +78,10 @@ class Compactor {
   [[nodiscard]] bool is_merging() const { return merger_.step() != bitcask::MergeStep::idle; }
   [[nodiscard]] bool is_active() const {
     return is_compacting_manually() || is_snapshotting() || is_merging();
+  }
+  /// Whether no snapshot or merge is running, and no merge is due.
+  [[nodiscard]] bool is_idle(const Context& context) const {
+    return can_begin_merge(context.store) && !merge_is_due(context) && merger_.ready().empty();
   }
   /// Whether the disk may still read from this object's write buffers.
   [[nodiscard]] bool busy() const {

@@ -52,6 +52,7 @@ class LaggingFollowers {
   }
   /// Called when compaction is idle. Allows new transfers.
   void on_merges_done() { merge_deadline_ = kNever; }
+  [[nodiscard]] bool awaits_merges() const { return merge_deadline_ != kNever; }
   /// Whether an idle leader should stop waiting for compaction, which may never finish on a full
   /// disk, and send its existing snapshot.
   [[nodiscard]] bool is_compaction_overdue(Instant now, bool is_idle) const {
@@ -61,8 +62,8 @@ class LaggingFollowers {
   /// nothing.
   [[nodiscard]] bool may_start_transfer(NodeId voter, Instant now, bool is_idle) const {
     const Follower follower = of(voter);
-    const bool awaits_merges = merge_deadline_ != kNever && !is_compaction_overdue(now, is_idle);
-    if (awaits_merges || now < follower.snapshot_blocked_until) return false;
+    if (awaits_merges() && !is_compaction_overdue(now, is_idle)) return false;
+    if (now < follower.snapshot_blocked_until) return false;
     return is_idle || now >= follower.transfer_backoff_until;
   }
 

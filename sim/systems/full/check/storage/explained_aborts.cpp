@@ -28,7 +28,9 @@ bool received_chunk_request(const StepView& view, NodeId from, LogIndex index) {
 Finding ExplainedAborts::observe(const Host& host, const StepView& view) {
   Transfer& transfer = transfers_[view.node.value - 1];
   if (transfer.to.nobody() && view.role != raft::Role::leader) return std::nullopt;
-  if (received_chunk_request(view, transfer.to, transfer.index)) {
+  // A leader ignores the replies of a member that is too old for the cluster.
+  if (received_chunk_request(view, transfer.to, transfer.index) &&
+      !view.state->versions().refuses(transfer.to)) {
     transfer.last_reply_at = view.clock;
   }
   Finding finding;
