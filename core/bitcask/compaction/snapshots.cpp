@@ -93,8 +93,8 @@ bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& 
   if (file_.lacks_space() && can_fall_back) {
     store.discard({FileKind::hint, hints_.front().number});
     hints_.erase(hints_.begin());
-    is_full_snapshot_ = false;
     full_snapshot_lacked_space_ = true;
+    is_full_snapshot_ = false;
   }
   if (!file_.done()) {
     if (is_writing_state_hint_) {

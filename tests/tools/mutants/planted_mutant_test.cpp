@@ -38,7 +38,7 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
 TEST_CASE("the story says so if a check fails only in a quiescent probe") {
   const Scratch scratch;
   scratch.file("late.json", R"({"story": "Late.", "swarm": true, "generator": 9, "duration": "4s",
-      "seed": 83, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
+      "seed": 878, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
   const std::string told = "the run continues on a copy, where a probe ";
   const Ran broken =
       run_program(scratch, SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27", "sim run late.json");
