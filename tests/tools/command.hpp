@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -54,6 +55,11 @@ inline std::vector<std::string> lines_of(const std::string& text) {
   std::istringstream in{text};
   for (std::string line; std::getline(in, line);) lines.push_back(line);
   return lines;
+}
+
+inline std::vector<std::string> words_in(const std::string& text) {
+  std::istringstream in{text};
+  return {std::istream_iterator<std::string>{in}, {}};
 }
 
 inline bool contains(const std::string& text, const std::string& part) {

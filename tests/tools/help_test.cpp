@@ -1,6 +1,5 @@
 // The help of every command is complete and true, also in a program with a user type.
 #include <algorithm>
-#include <iterator>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -10,11 +9,6 @@
 
 namespace snowflk::testing {
 namespace {
-
-std::vector<std::string> words_in(const std::string& line) {
-  std::istringstream in{line};
-  return {std::istream_iterator<std::string>{in}, {}};
-}
 
 /// The lines below `title` that are indented by exactly two columns.
 std::vector<std::string> items_below(const std::string& help, const std::string& title) {

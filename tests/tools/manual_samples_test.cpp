@@ -1,4 +1,4 @@
-// The README quotes the true output of its first command.
+// The manual's examples run, and print the output that it quotes.
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -27,6 +27,30 @@ TEST_CASE("every line that the README quotes is printed by its first command") {
     INFO(line);
     next = std::find(next, printed.end(), line);
     REQUIRE(next != printed.end());
+  }
+}
+
+TEST_CASE("the summaries that the manual quotes are printed by their commands") {
+  struct Sample {
+    std::string page;
+    std::string arguments;
+  };
+  const Sample samples[] = {
+      {"HUNT.md", "sim hunt --runs 10 --seed 1"},
+      {"SWARM.md", "sim swarm --seeds 1..20 --jobs all"},
+      {"VERDICTS.md", "sim swarm --seeds 1..20 --quiet --strict --junit results.xml"}};
+  const Scratch scratch;
+  for (const Sample& sample : samples) {
+    const std::string page = read_whole_file(SNOWFLK_SOURCE_DIR "/docs/test/" + sample.page);
+    const std::size_t command = page.find("    snowflk " + sample.arguments);
+    REQUIRE(command != std::string::npos);
+    const std::size_t begin = page.find("```\n", command) + 4;
+    const std::string output = snowflk(scratch, sample.arguments).out;
+    const std::vector<std::string> printed = words_in(output);
+    for (const std::string& word : words_in(page.substr(begin, page.find('\n', begin) - begin))) {
+      INFO(sample.page << " quotes " << word << ", but the output is:\n" << output);
+      CHECK((word == "..." || std::ranges::find(printed, word) != printed.end()));
+    }
   }
 }
 
