@@ -23,8 +23,8 @@ u64 disk_operation_count(const QuiescentProbe& probe, NodeId node) {
   return probe.disk(node).writes + probe.disk(node).syncs + (is_scrubbing ? 0 : reads);
 }
 
-/// Checks one idle period. Returns false if a delayed write or TimeoutNow message disturbed it, in
-/// which case the caller must retry.
+/// Checks one idle period. Returns false if messages that were delayed before the world healed may
+/// have disturbed it, in which case the caller must retry.
 bool observe_idle_period(QuiescentProbe& probe, bool may_retry) {
   const World& world = probe.world();
   const NodeId leader = world.leader();
@@ -36,16 +36,13 @@ bool observe_idle_period(QuiescentProbe& probe, bool may_retry) {
     disk_ops_before.push_back(disk_operation_count(probe, node));
   }
   const u64 timeout_now_count = probe.timeout_now_count();
+  const bool has_delayed_messages = probe.time_until_last(EventKind::datagram) > probe.heartbeat();
   probe.run_for(probe.heartbeat() * kIdleHeartbeats);
-  if (may_retry && probe.timeout_now_count() != timeout_now_count) {
-    probe.run_for(probe.options().election_timeout_max * 2 + kDiskSettleTime);
-    return false;
-  }
+  if (may_retry && probe.timeout_now_count() != timeout_now_count) return false;
   probe.expect(world.leader() == leader,
                fmt::format("n{} lost its leadership to n{}", leader.value, world.leader().value));
   if (may_retry &&
       full_node(world, world.member_ids().front()).store().last_index() != last_index_before) {
-    probe.run_for(probe.heartbeat() * 2 + kDiskSettleTime);
     return false;
   }
   for (const NodeId node : world.member_ids()) {
@@ -60,6 +57,7 @@ bool observe_idle_period(QuiescentProbe& probe, bool may_retry) {
   // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
   const u64 heartbeat_messages = static_cast<u64>(kIdleHeartbeats) * messages_per_heartbeat * peers;
+  if (may_retry && has_delayed_messages && messages > heartbeat_messages * 2) return false;
   probe.expect(
       messages <= heartbeat_messages * 2,
       fmt::format(
@@ -71,7 +69,10 @@ bool observe_idle_period(QuiescentProbe& probe, bool may_retry) {
 }  // namespace
 
 void check_idle_cost(QuiescentProbe& probe) {
-  if (!observe_idle_period(probe, true)) observe_idle_period(probe, false);
+  if (observe_idle_period(probe, true)) return;
+  probe.drain(EventKind::datagram);
+  probe.run_for(probe.options().election_timeout_max * 2 + kDiskSettleTime);
+  observe_idle_period(probe, false);
 }
 
 }  // namespace snowflk::sim

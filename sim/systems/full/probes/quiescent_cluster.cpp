@@ -62,27 +62,14 @@ void drain_requests(QuiescentProbe& probe) {
                           probe.options().election_timeout_max * repair_timeouts}));
 }
 
-/// Runs until all scheduled events of this kind have happened, except on nodes that have failed
-/// permanently: a read from a stalled disk never ends.
-void drain(QuiescentProbe& probe, EventKind kind) {
-  const World& world = probe.world();
-  VirtualTime last = world.now();
-  for (const ScheduledEvent& scheduled_event : world.schedule().events_in_order()) {
-    if (scheduled_event.kind == kind && !world.has_permanent_fault(NodeId{scheduled_event.node})) {
-      last = scheduled_event.at;
-    }
-  }
-  probe.run_for(last - world.now() + probe.heartbeat() * 2);
-}
-
 /// Waits for the delays that were injected before the world healed.
 void drain_delayed_events(QuiescentProbe& probe) {
   const WorldOptions& options = probe.world().options();
   // A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries
   // until it answers the next heartbeat.
-  if (options.faults.upgrade_every != Duration{0}) drain(probe, EventKind::datagram);
+  if (options.faults.upgrade_every != Duration{0}) probe.drain(EventKind::datagram);
   // A slow read can hold up a merge for seconds without delaying any client.
-  if (options.disk.slow_read_ppm != 0) drain(probe, EventKind::read_done);
+  if (options.disk.slow_read_ppm != 0) probe.drain(EventKind::read_done);
 }
 
 void await_state_comparison(QuiescentProbe& probe) {

@@ -10,6 +10,14 @@ bool QuiescentProbe::request_succeeds(NodeId node, std::span<const std::string_v
               [&] { return world().history().operation(operation_id).outcome == Outcome::ok; });
 }
 
+Duration QuiescentProbe::time_until_last(EventKind kind) const {
+  VirtualTime last = world().now();
+  for (const ScheduledEvent& event : world().schedule().events_in_order()) {
+    if (event.kind == kind && !world().has_permanent_fault(NodeId{event.node})) last = event.at;
+  }
+  return last - world().now();
+}
+
 void QuiescentProbe::expect(bool condition, std::string_view failure_message) {
   if (condition || !resource_bounds_apply()) return;
   finding_ =

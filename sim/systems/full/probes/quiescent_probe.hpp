@@ -30,6 +30,11 @@ class QuiescentProbe : public ProbeWorld {
   }
   /// Sends a command. Returns false if it does not succeed within `kReplyLatencyMax`.
   bool request_succeeds(NodeId node, std::span<const std::string_view> words);
+  /// The time until all scheduled events of this kind have happened, except on nodes that have
+  /// failed permanently: a read from a stalled disk never ends.
+  [[nodiscard]] Duration time_until_last(EventKind kind) const;
+  /// Runs until those events have happened and have been answered.
+  void drain(EventKind kind) { run_for(time_until_last(kind) + heartbeat() * 2); }
 
   /// Returns false after a violation, or once a node has found corruption and started a repair.
   [[nodiscard]] bool resource_bounds_apply() const {
