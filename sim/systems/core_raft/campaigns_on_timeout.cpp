@@ -4,6 +4,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/node.hpp"
+#include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -27,6 +28,14 @@ bool must_campaign(const node::Node& node, Instant now) {
   return previous_config != nullptr && previous_config->configuration.votes(self);
 }
 
+/// Thesis §3.10: TimeoutNow "has the same effect as the target server's election timer firing".
+bool still_follows_sender_of_timeout_now(const StepView& view) {
+  if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::TimeoutNow>) return false;
+  const auto request = decode_message_as<raft::TimeoutNow>(view.received_frame);
+  return request && !view.frame_is_invalid && request->term == view.term &&
+         view.raft->leader() == view.received_from;
+}
+
 }  // namespace
 
 Finding CampaignsOnTimeout::observe(const StepView& view) {
@@ -42,8 +51,9 @@ Finding CampaignsOnTimeout::observe(const StepView& view) {
   }
   const bool timer_was_rearmed =
       is_follower && previous_deadline <= view.clock && current_deadline != previous_deadline;
-  if (!timer_was_rearmed || !view.received_frame.empty() || timer.is_stopping ||
-      view.disk_read_in_flight) {
+  const bool ignored_timer = timer_was_rearmed && view.received_frame.empty();
+  const bool ignored_leader = is_follower && still_follows_sender_of_timeout_now(view);
+  if (!(ignored_timer || ignored_leader) || timer.is_stopping || view.disk_read_in_flight) {
     return std::nullopt;
   }
   // The timer predates the restart.
@@ -52,7 +62,8 @@ Finding CampaignsOnTimeout::observe(const StepView& view) {
     return view.skip("stands_at_timeout", SkipReason::busy_node);
   }
   return make_step_violation(view, "stands_at_timeout",
-                             "lets its election timer expire without campaigning");
+                             ignored_timer ? "lets its election timer expire without campaigning"
+                                           : "does not campaign when its leader hands over to it");
 }
 
 }  // namespace snowflk::sim

@@ -1,5 +1,5 @@
-// Property "stands_at_timeout": a node campaigns when its election timer expires. Does not verify
-// the length of the timeout.
+// Property "stands_at_timeout": a node campaigns when its election timer expires, or when its
+// leader sends it TimeoutNow. Does not verify the length of the timeout.
 #pragma once
 
 #include <vector>
