@@ -128,9 +128,9 @@ inline constexpr auto kProperties = [] {
      "Neither a learner nor a node that knows it was removed from the cluster requests votes.",
      {PropertyFamily::full, 90}},
     {"stands_at_timeout", PropertyGroup::raft, "liveness",
-     "A voting follower starts an election when its election timer fires, unless it is shutting "
-     "down, is honoring a lease, or has a full or busy disk. This holds even while its removal is "
-     "uncommitted.",
+     "A voting follower starts an election when its election timer fires or its leader transfers "
+     "leadership to it, unless it is shutting down, is honoring a lease, or has a full or busy "
+     "disk. This holds even while its removal is uncommitted.",
      {PropertyFamily::core_raft, 90, with::any, skip_reason_mask(busy_node)}},
     {"undisturbed_leader", PropertyGroup::raft, "liveness",
      "A delayed vote request does not depose a leader that is in contact with a majority.",
@@ -367,8 +367,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90}},
     {"operator_model", PropertyGroup::clients, "safety",
      "The members change only as a RAFT.CHANGE command asks, by a model that is independent of the "
-     "core, and no node id is used twice. The replies to RAFT.CHANGE and RAFT.TRANSFER agree with "
-     "the model.",
+     "core, and no node id is used twice. An upgrade leaves out only members that RAFT.GIVEUP has "
+     "named. The replies to these commands and to RAFT.TRANSFER agree with the model.",
      {PropertyFamily::full, 50, with::changes}},
     {"convergence", PropertyGroup::after_faults, "liveness",
      "Within `converge_within` after faults stop, the cluster has one leader, identical logs and "

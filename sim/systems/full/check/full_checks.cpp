@@ -190,6 +190,7 @@ void FullChecks::check_causes(const World& world, const StepRecord& record, cons
   timeline.begin_step(record, view);
   record_finding(explained_errors_.observe({world, record, view, timeline, damage_}));
   if (!view.replies.empty()) record_finding(check_change_refusals(world, view, timeline));
+  record_finding(operator_model_.observe_versions(world.history(), view));
   record_finding(check_read_budget(world.history(), view, timeline));
   timeline.end_step(view);
   record_finding(explained_aborts_.observe(world.host(view.node), view));

@@ -73,6 +73,19 @@ bool names_other_target(const History& history, const Operation& transfer) {
          number_of(reply.substr(1)) != number_of(history.word(transfer, 1));
 }
 
+/// Whether any RAFT.GIVEUP so far has named all of `members`. A session call may wrap the command.
+bool were_given_up(const History& history, std::span<const NodeId> members) {
+  std::vector<std::string_view> words;
+  return std::ranges::any_of(history.operations(), [&](const Operation& operation) {
+    history.words(operation, words);
+    const auto name = std::ranges::find_if(
+        words, [](std::string_view word) { return is_word(word, "raft.giveup"); });
+    return std::ranges::all_of(members, [&](NodeId member) {
+      return std::ranges::find(name, words.end(), member.value, number_of) != words.end();
+    });
+  });
+}
+
 Violation wrong_reply(const History& history, OperationId id, std::string_view what) {
   Violation violation =
       violation_of("operator_model", fmt::format("{}, but {}", describe(history, id), what));
@@ -106,6 +119,35 @@ void OperatorModel::observe(const StepView& view, u64 preloaded_entry_count) {
   });
 }
 
+Finding OperatorModel::observe_versions(const History& history, const StepView& view) {
+  if (view.booted) {
+    u16& newest = newest_version_run_[view.node.value - 1];
+    newest = std::max(newest, view.state->options().version);
+  }
+  u16 proposed = 0;
+  for_each_event(
+      view,
+      [&](const node::VersionActivated& it) {
+        activations_.emplace(it.version, view.client_events);
+      },
+      [&](const raft::EntriesAppended& entries) {
+        if (view.role != raft::Role::leader) return;
+        for (u64 at = entries.first.value; at < entries.first.value + entries.count; ++at) {
+          proposed = std::max(proposed, raft::version_of(view.log->entry(LogIndex{at}).kind));
+        }
+      });
+  if (proposed == 0) return std::nullopt;
+  std::vector<NodeId> outdated = view.raft->configuration().ids();
+  std::erase_if(outdated, [&](NodeId id) {
+    return id.value <= kNodesMax && newest_version_run_[id.value - 1] >= proposed;
+  });
+  if (outdated.empty() || were_given_up(history, outdated)) return std::nullopt;
+  return make_step_violation(view, "operator_model",
+                             fmt::format("activates protocol version {} without {}, although no "
+                                         "RAFT.GIVEUP has asked for that",
+                                         proposed, node::text_of(outdated)));
+}
+
 bool OperatorModel::could_make(const History& history, const Operation& operation,
                                const Change& change) {
   const bool was_refused =
@@ -134,6 +176,13 @@ Finding OperatorModel::check(const History& history, CheckedProperties& checked)
     const std::string_view name = history.word(operation, 0);
     if (is_word(name, "raft.transfer") && names_other_target(history, operation)) {
       return wrong_reply(history, {at}, "it names another member");
+    }
+    const auto happened_during_it = [&](const auto& activation) {
+      return operation.invoked_event < activation.second &&
+             operation.returned_event >= activation.second;
+    };
+    if (is_word(name, "raft.giveup") && std::ranges::none_of(activations_, happened_during_it)) {
+      return wrong_reply(history, {at}, "no protocol version was activated");
     }
     const auto is_result = [&](const Change& it) { return could_make(history, operation, it); };
     if (is_word(name, "raft.change") && std::ranges::none_of(changes_, is_result)) {
