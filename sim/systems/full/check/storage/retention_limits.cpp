@@ -64,7 +64,11 @@ Finding RetentionLimits::observe(const StepView& view) {
 
   const bitcask::Store& store = node.store();
   const LogIndex sending_index = node.snapshot_sender().index();
-  if (sending_index != member.sending_snapshot_index && sending_index != LogIndex{}) {
+  // One step can abort a transfer and begin the next, with another snapshot of the same index.
+  const u64 sending_bytes = node.snapshot_sender().bytes();
+  const bool is_other_snapshot = sending_index != member.sending_snapshot_index ||
+                                 sending_bytes != member.sending_snapshot_bytes;
+  if (is_other_snapshot && sending_index != LogIndex{}) {
     u64 non_log_bytes = 0;
     u64 log_bytes = 0;
     for (const auto& manifest_segment : store.durable_manifest().segments) {
@@ -80,6 +84,7 @@ Finding RetentionLimits::observe(const StepView& view) {
         .bytes = std::max(member.sent_snapshot_size.bytes, non_log_bytes + log_bytes)};
   }
   member.sending_snapshot_index = sending_index;
+  member.sending_snapshot_bytes = sending_bytes;
   // Skip while a snapshot or merge is in progress, since it is about to free space.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit_manifest()) {
     return std::nullopt;

@@ -27,6 +27,7 @@ class RetentionLimits {
   struct Member {
     SnapshotSize sent_snapshot_size;
     LogIndex sending_snapshot_index;  // index of the snapshot being sent, or 0
+    u64 sending_snapshot_bytes = 0;   // its size by the node's own count, to tell snapshots apart
     std::size_t files = 0;            // file count at the last check
     LogIndex highest_commit_index;    // highest commit index so far
     LogIndex highest_durable_index;   // highest durable index so far
