@@ -64,10 +64,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
 std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last,
                                                  const raft::Log& log, bitcask::Store& store,
                                                  bitcask::Output out) {
-  if (value_loader_.has_multiple_reads_pending()) return std::nullopt;
-  if (value_loader_.is_reading() && !store.payload(index)) {
-    return std::nullopt;  // Wait for the value.
-  }
+  if (value_loader_.is_reading()) return std::nullopt;
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryMetadata head{
       .index = index, .term = entry.term, .time = store.time_at(index)};
