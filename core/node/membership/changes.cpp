@@ -107,6 +107,7 @@ void Membership::on_applied(const Context& context, LogIndex index, Term term) {
 std::vector<NodeId> Membership::repair_peers() const {
   std::vector<NodeId> repair_peers;
   if (directories_.is_removed()) return repair_peers;  // A removed node requests no repairs.
+  if (!directories_.begun()) return repair_peers;      // It would ignore the replies.
   for (const bitcask::KnownDirectory& known_directory : directories_.table().known_directories) {
     repair_peers.push_back(known_directory.member);
   }

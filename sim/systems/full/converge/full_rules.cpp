@@ -28,7 +28,14 @@ bool is_unaware_of_removal(const World& world, NodeId node) {
          former_member.options().version >= raft::kWholeRaftSince;
 }
 
-/// Returns true if the node is awaiting repair and `leader` is able to provide it.
+/// A directory that is found corrupt before it is admitted gets no data from its peers.
+bool is_corrupt_before_admission(const Host& host) {
+  const node::Node& node = full_node(host);
+  return node.phase() == node::Phase::refusing && !node.directories().begun();
+}
+
+/// Returns true if the node is awaiting repair and `leader` is able to provide it, or if it awaits
+/// a repair that no peer can provide.
 bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
   const Host& host = world.host(node);
   if (!world.members().has(node)) return false;
@@ -36,6 +43,7 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
       world.has_permanent_fault(node)) {
     return false;
   }
+  if (is_corrupt_before_admission(host)) return true;
   if (world.has_permanent_fault(leader) || !full_node(world, leader).can_compact()) return false;
   return !full_node(host).directories().refuses(leader) &&
          !full_node(world, leader).directories().refuses(node);
@@ -53,7 +61,10 @@ bool abstains_from_comparison(const World& world, NodeId node) {
 bool majority_has_canary_state(const World& world, CanaryKeyState state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
-    if (host.rejected_directory || abstains_from_comparison(world, node)) return false;
+    if (host.rejected_directory || is_corrupt_before_admission(host) ||
+        abstains_from_comparison(world, node)) {
+      return false;
+    }
     return (world.is_up(node) || !host.wiped) && canary_key_state(host) == state;
   });
 }
