@@ -104,7 +104,7 @@ Finding FastLogBacktracking::observe(const StepView& view) {
 }
 
 // Ignores replies to older probes and rejections that a later success has superseded.
-Finding FastLogBacktracking::check_next_probe(const StepView& view) const {
+Finding FastLogBacktracking::check_next_probe(const StepView& view) {
   if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::AppendEntriesReply>) {
     return std::nullopt;
   }
@@ -129,6 +129,7 @@ Finding FastLogBacktracking::check_next_probe(const StepView& view) const {
   }
   if (progress.state != raft::ProgressState::probe) return std::nullopt;
   view.mark_property_checked("whole_terms_skipped");
+  probes_.erase(probe);  // It is answered, even if the next probe has to wait for a disk read.
   const LogIndex max_probe_index = std::max(reply->conflict_index, progress.match_index);
   const LogIndex next_probe = progress.next_index.previous();
   if (next_probe < rejected_index && next_probe <= max_probe_index) return std::nullopt;

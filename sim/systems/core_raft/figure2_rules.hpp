@@ -58,7 +58,7 @@ class FastLogBacktracking {
     Term term;
     LogIndex prev;
   };
-  [[nodiscard]] Finding check_next_probe(const StepView& view) const;
+  Finding check_next_probe(const StepView& view);
 
   FlatMap<Link, Probe> probes_;  // last probe sent on each link
 };

@@ -92,7 +92,7 @@ Finding DivergenceContained::check_restart(const Host& host, const StepView& vie
 }
 
 // Any key may have caused a difference, so only rounds that cover all keys resolve it. A node may
-// also learn that it is the one to be rebuilt, or become the only member.
+// also learn that it is the one to be rebuilt, or become the only voter, which confirms itself.
 Finding DivergenceContained::check_resolution(const StepView& view, Member& member) {
   for (const node::Send& send : view.sends) {
     const u64 requested = positions_named_in<wire::CompareRequest>(send.frame);
@@ -109,8 +109,10 @@ Finding DivergenceContained::check_resolution(const StepView& view, Member& memb
   const bool ends_own_round = positions == 0 && view.role == raft::Role::leader &&
                               has_event<node::StatesCompared>(view.events);
   member.compared_positions += ends_own_round ? member.requested_positions : positions;
+  const auto is_this_node = [&](NodeId node) { return node == view.node; };
   if (is_unresolved || view.raft == nullptr || member.compared_positions >= kKeySpacePositions ||
-      comparison.differs_from_majority() || view.state->members().ids().size() == 1) {
+      comparison.differs_from_majority() ||
+      view.state->members().holds_for_majority(is_this_node)) {
     return std::nullopt;
   }
   return divergence_violation(view,
