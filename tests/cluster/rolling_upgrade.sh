@@ -109,6 +109,9 @@ change() {  # change NODE SNOWFLK: stop it, and start this version
   start "$1" "$2"
   wait_for 20 says PONG "$1" PING || fail "node $1 does not come up"
   wait_for 20 says raft_peers_up:3 "$1" INFO raft || fail "node $1 does not find the others"
+  # With such small segments, a fast machine compacts its log while the node restarts. The node then
+  # needs a snapshot, perhaps several, before it can answer a read.
+  wait_for 60 says '^1$' "$1" GET first || fail "node $1 does not catch up"
   all_merge
   scan_is_complete
   states_agree
