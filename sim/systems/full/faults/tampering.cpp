@@ -75,6 +75,8 @@ bool diverge(Host& node_host) {
   bitcask::RecordLocation wrong = right;
   wrong.offset -= kCanaryRecordBytes;
   const bool is_merged = (right.segment & bitcask::kMergedBit) != 0;
+  // The cached right value would move along with the key, and hide the wrong one.
+  if (!is_merged && records.cache().find(right) && !records.cache().find(wrong)) return false;
   node_host.diverged = true;
   return is_merged ? records.erase(key) : records.relocate(key, right, wrong);
 }
