@@ -61,7 +61,18 @@ Finding RetentionLimits::observe(const StepView& view) {
     latest_config_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
   }
   member.highest_commit_index = std::max(member.highest_commit_index, view.commit);
+  track_snapshot_transfer(node, member);
+  // Skip while a snapshot or merge is in progress, since it is about to free space.
+  if (!node.can_compact() || node.is_compacting() || !node.store().can_edit_manifest()) {
+    return std::nullopt;
+  }
+  // A batch written at the end of a step may start a new segment and so allow compaction. The node
+  // notices that in a later step, at the latest when the batch is durable.
+  if (Finding finding = wrote_batch ? std::nullopt : check_log(view, member)) return finding;
+  return check_files(view, member);
+}
 
+void RetentionLimits::track_snapshot_transfer(const node::Node& node, Member& member) {
   const bitcask::Store& store = node.store();
   const LogIndex sending_index = node.snapshot_sender().index();
   // One step can abort a transfer and begin the next, with another snapshot of the same index.
@@ -85,14 +96,6 @@ Finding RetentionLimits::observe(const StepView& view) {
   }
   member.sending_snapshot_index = sending_index;
   member.sending_snapshot_bytes = sending_bytes;
-  // Skip while a snapshot or merge is in progress, since it is about to free space.
-  if (!node.can_compact() || node.is_compacting() || !store.can_edit_manifest()) {
-    return std::nullopt;
-  }
-  // A batch written at the end of a step may start a new segment and so allow compaction. The node
-  // notices that in a later step, at the latest when the batch is durable.
-  if (Finding finding = wrote_batch ? std::nullopt : check_log(view, member)) return finding;
-  return check_files(view, member);
 }
 
 Finding RetentionLimits::check_log(const StepView& view, const Member& member) {

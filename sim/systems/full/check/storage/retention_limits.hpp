@@ -33,6 +33,7 @@ class RetentionLimits {
     LogIndex highest_durable_index;   // highest durable index so far
     bool has_dropped_data = false;    // has dropped its data and not yet restarted
   };
+  static void track_snapshot_transfer(const node::Node& node, Member& member);
   static Finding check_log(const StepView& view, const Member& member);
   static Finding check_files(const StepView& view, Member& member);
   [[nodiscard]] Finding check_data_drop(const StepView& view) const;
