@@ -82,7 +82,8 @@ bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_
   if (text == machine::kLoadingText) return step.timeline.previous_phase() == node::Phase::booting;
   if (text == machine::kBusyText) return has_reached_limit(step);
   if (text == machine::kEntryOverwrittenText) {
-    return request == nullptr || view.term != request->term;
+    // A node that halts in this step has no term to compare.
+    return request == nullptr || view.raft == nullptr || view.term != request->term;
   }
   if (text == machine::kRemovedText) return !world.members().has(view.node);
   if (text == machine::kDiskFullText) return any_node_may_lack_space(world);
