@@ -55,7 +55,8 @@ start() {  # start NODE SNOWFLK
   [ -e "$work/n$1" ] || flags+=(--bootstrap)
   [ "$1" != 4 ] || flags=(--join "127.0.0.1:$(port 1)" --listen-peers "127.0.0.1:$((base + 14))"
     --listen-clients "127.0.0.1:$(port 4)")
-  "$2" serve --node-id "$1" --data-dir "$work/n$1" --segment-size 64KiB "${flags[@]}" \
+  # A leader keeps eight segments for a lagging member. Smaller ones last only 50 ms on a fast disk.
+  "$2" serve --node-id "$1" --data-dir "$work/n$1" --segment-size 1MiB "${flags[@]}" \
     >>"$work/n$1.log" 2>&1 &
   nodes[$1]=$!
 }
@@ -109,8 +110,7 @@ change() {  # change NODE SNOWFLK: stop it, and start this version
   start "$1" "$2"
   wait_for 20 says PONG "$1" PING || fail "node $1 does not come up"
   wait_for 20 says raft_peers_up:3 "$1" INFO raft || fail "node $1 does not find the others"
-  # With such small segments, a fast machine compacts its log while the node restarts. The node then
-  # needs a snapshot, perhaps several, before it can answer a read.
+  # The others may have compacted their logs meanwhile, so that the node needs a snapshot.
   wait_for 60 says '^1$' "$1" GET first || fail "node $1 does not catch up"
   all_merge
   scan_is_complete
