@@ -31,6 +31,18 @@ bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
   return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) != 0;
 }
 
+std::vector<bitcask::FileId> unlisted_snapshot_files(const node::Node& node) {
+  std::vector<bitcask::FileId> unlisted;
+  for (const auto& [file, size] : node.files()) {
+    const bool is_snapshot_file =
+        file.kind == bitcask::FileKind::merged || file.kind == bitcask::FileKind::hint;
+    if (is_snapshot_file && !is_listed_in(node.store().durable_manifest(), file)) {
+      unlisted.push_back(file);
+    }
+  }
+  return unlisted;
+}
+
 }  // namespace
 
 Finding RetentionLimits::observe(const StepView& view) {
@@ -45,6 +57,7 @@ Finding RetentionLimits::observe(const StepView& view) {
       [&](const node::Started&) {
         member.sent_snapshot_size = {};
         member.has_dropped_data = false;
+        member.leftovers = unlisted_snapshot_files(node);
       },
       [&](const node::DataDropped&) { dropped_data = true; },
       [&](const bitcask::BatchWritten&) { wrote_batch = true; });
@@ -125,6 +138,7 @@ Finding RetentionLimits::check_files(const StepView& view, Member& member) {
   member.files = node.files().size();
   u64 obsolete_bytes = 0;
   for (const auto& [file, size] : node.files()) {
+    if (std::ranges::count(member.leftovers, file) != 0) continue;
     // A newer merged file is not obsolete: it may be waiting for the next snapshot to list it.
     const bool is_older = file.number < manifest.hints.back().number;
     const bool has_data =

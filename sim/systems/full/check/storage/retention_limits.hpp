@@ -32,6 +32,9 @@ class RetentionLimits {
     LogIndex highest_commit_index;    // highest commit index so far
     LogIndex highest_durable_index;   // highest durable index so far
     bool has_dropped_data = false;    // has dropped its data and not yet restarted
+    /// Obsolete files that it found at startup. It removes them only after it has searched them
+    /// for a partial snapshot, which a slow read can delay. They are not kept for a follower.
+    std::vector<bitcask::FileId> leftovers;
   };
   static void track_snapshot_transfer(const node::Node& node, Member& member);
   static Finding check_log(const StepView& view, const Member& member);
