@@ -211,16 +211,37 @@ std::optional<std::string_view> get_reply_value(std::string_view reply) {
   return reply.substr(line + 2, reply.size() - line - 4);
 }
 
+/// Chooses the process numbers to export. In the EDN formats, an indeterminate operation stays
+/// pending, so its process cannot invoke another and continues under an unused number.
+class ExportedProcesses {
+ public:
+  explicit ExportedProcesses(const History& history) {
+    for (const Operation& operation : history.operations()) {
+      numbers_[operation.process] = operation.process;
+    }
+  }
+
+  u64 number_of(u64 process) const { return numbers_.at(process); }
+
+  void renumber(u64 process) {
+    while (numbers_.contains(next_unused_)) next_unused_ += 1;
+    numbers_[process] = next_unused_++;
+  }
+
+ private:
+  std::map<u64, u64> numbers_;  // by the process number in the history
+  u64 next_unused_ = 0;
+};
+
 /// Knossos: the key is part of the value, as in jepsen.independent. Porcupine: it has its own
 /// field.
-void write_edn_event(const HistoryFileEvent& file_event, const EdnOperation& edn_op,
+void write_edn_event(const HistoryFileEvent& file_event, u64 process, const EdnOperation& edn_op,
                      std::string_view type, std::optional<std::string_view> value,
                      HistoryFormat file_format, std::string& out) {
   std::string text = edn_text(value);
   if (edn_op.f == "cas") text = fmt::format("[{} {}]", edn_text(edn_op.old_value), text);
   const std::string key = edn_text(edn_op.key);
-  out += fmt::format("{{:process {}, :type :{}, :f :{}", file_event.operation->process, type,
-                     edn_op.f);
+  out += fmt::format("{{:process {}, :type :{}, :f :{}", process, type, edn_op.f);
   if (file_format == HistoryFormat::knossos) {
     out +=
         ", :value [" + key + " " + text + "], :time " + std::to_string(time_of(file_event)) + "}\n";
@@ -229,34 +250,51 @@ void write_edn_event(const HistoryFileEvent& file_event, const EdnOperation& edn
   }
 }
 
+std::expected<std::string, std::string> write_edn(const History& history,
+                                                  HistoryFormat file_format) {
+  const auto cannot_express = [&](std::string_view what) {
+    return std::unexpected(
+        fmt::format("the format {} cannot express {}", name_of(file_format), what));
+  };
+  const bool knossos = file_format == HistoryFormat::knossos;
+  std::string out;
+  std::vector<std::string_view> words;
+  ExportedProcesses processes{history};
+  for (const HistoryFileEvent& file_event : ordered_events(history)) {
+    const Operation& operation = *file_event.operation;
+    history.words(operation, words);
+    const auto command = parse_command(words);
+    const auto edn_op = command ? to_edn_operation(*command, file_format) : std::nullopt;
+    if (!edn_op) {
+      const OperationId id{static_cast<u32>(&operation - history.operations().data())};
+      return cannot_express(describe(history, id));
+    }
+    // Porcupine's format has only `invoke` and `ok`. An invocation alone may take effect.
+    if (!knossos && operation.outcome == Outcome::failed) continue;
+    const std::string_view reply = history.reply(operation);
+    const std::string_view type = exported_type(file_event, *edn_op, reply);
+    const u64 process = processes.number_of(operation.process);
+    if (type == "info") processes.renumber(operation.process);
+    if (type == "info" && !knossos) continue;
+    std::optional<std::string_view> value = edn_op->value;
+    if (edn_op->is_read && file_event.is_return) value = get_reply_value(reply);
+    if (edn_op->is_read && file_event.is_return && !knossos && !value) value = "";
+    write_edn_event(file_event, process, *edn_op, type, value, file_format, out);
+  }
+  if (out.empty() && !history.operations().empty()) {
+    return cannot_express("a history in which every operation failed");
+  }
+  return out;
+}
+
 }  // namespace
 
 std::expected<std::string, std::string> write_history(const History& history,
                                                       HistoryFormat file_format) {
+  if (file_format != HistoryFormat::ndjson) return write_edn(history, file_format);
   std::string out;
-  std::vector<std::string_view> words;
   for (const HistoryFileEvent& file_event : ordered_events(history)) {
-    if (file_format == HistoryFormat::ndjson) {
-      write_ndjson_event(history, file_event, out);
-      continue;
-    }
-    history.words(*file_event.operation, words);
-    const auto command = parse_command(words);
-    const auto edn_op = command ? to_edn_operation(*command, file_format) : std::nullopt;
-    if (!edn_op) {
-      const OperationId id{static_cast<u32>(file_event.operation - history.operations().data())};
-      return std::unexpected("the format " + std::string{name_of(file_format)} +
-                             " cannot express " + describe(history, id));
-    }
-    const bool knossos = file_format == HistoryFormat::knossos;
-    const std::string_view reply = history.reply(*file_event.operation);
-    const std::string_view type = exported_type(file_event, *edn_op, reply);
-    // Porcupine's format cannot express that an operation failed, or that its outcome is unknown.
-    if (!knossos && file_event.is_return && type != "ok") continue;
-    std::optional<std::string_view> value = edn_op->value;
-    if (edn_op->is_read && file_event.is_return) value = get_reply_value(reply);
-    if (edn_op->is_read && file_event.is_return && !knossos && !value) value = "";
-    write_edn_event(file_event, *edn_op, type, value, file_format, out);
+    write_ndjson_event(history, file_event, out);
   }
   return out;
 }

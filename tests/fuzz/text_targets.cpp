@@ -1,5 +1,6 @@
 // Files that people or other programs write: configuration, scenarios, traces, histories, results
 // of campaigns. An invalid file must give an error text, and a valid one must be usable.
+#include <algorithm>
 #include <limits>
 
 #include "real/config/config.hpp"
@@ -94,7 +95,11 @@ void client_history(Bytes input) {
     if (!text) continue;
     const auto again = sim::read_history(*text);
     SNOWFLK_ASSERT(again.has_value());
-    SNOWFLK_ASSERT(again->operations().size() == history->operations().size());
+    const auto is_written = [form](const sim::Operation& operation) {
+      return form != sim::HistoryFormat::porcupine || operation.outcome != sim::Outcome::failed;
+    };
+    SNOWFLK_ASSERT(std::ssize(again->operations()) ==
+                   std::ranges::count_if(history->operations(), is_written));
   }
 }
 

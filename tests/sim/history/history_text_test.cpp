@@ -287,6 +287,28 @@ TEST_CASE("histories written for Knossos and Porcupine keep their verdict when r
         "the format knossos cannot express process 0: INCR x -> 3 (0.006 s to 0.007 s)");
 }
 
+TEST_CASE("an exported history keeps the meaning of failed and indeterminate operations") {
+  const auto exported = [](const std::string& text, HistoryFormat form) {
+    const auto history = read_history(text);
+    REQUIRE(history.has_value());
+    return write_history(*history, form);
+  };
+  // Process 0 continues after its write, and process 1 reads the value of that write.
+  const auto read_after = [](const std::string& outcome) {
+    return "0 :invoke :write 1\n0 " + outcome +
+           " :write 1\n0 :invoke :write 2\n0 :ok :write 2\n1 :invoke :read nil\n1 :ok :read 1\n";
+  };
+  for (const HistoryFormat form : {HistoryFormat::knossos, HistoryFormat::porcupine}) {
+    CHECK(verdict_of(*exported(read_after(":fail"), form)) == "not_linearizable");
+    const std::string indeterminate = *exported(read_after(":info"), form);
+    CHECK(verdict_of(indeterminate) == "linearizable");
+    CHECK(indeterminate.contains("{:process 2, :type :ok"));
+    CHECK_FALSE(indeterminate.contains("{:process 0, :type :ok"));
+  }
+  CHECK(exported("0 :invoke :write 1\n0 :fail :write 1\n", HistoryFormat::porcupine).error() ==
+        "the format porcupine cannot express a history in which every operation failed");
+}
+
 TEST_CASE("a text that is not a history is refused with its line and with what was expected") {
   const std::string invoke = R"({"process":0,"type":"invoke","f":"GET","args":["x"]})"
                              "\n";
