@@ -22,7 +22,7 @@ template <class T>
 T unpack(std::string_view bytes) {
   const node::Options default_options;
   sim::journal::Loader loader{as_bytes(bytes), default_options};
-  T result;
+  T result{};
   serialize(loader, result);
   SNOWFLK_ASSERT(!loader.failed() && loader.at_end());
   return result;

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/assert.hpp"
 #include "core/typed/typed_service.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/base/workers.hpp"
@@ -25,10 +26,12 @@ namespace {
 
 constexpr int kWatchdogTicksMax = 10;  // watchdog ticks after which a call counts as hung
 
+void report_user_code_failure(const std::string& message);
+
 /// What the signal handlers read.
 struct CrashHandlerState {
   const Target* target = nullptr;  // null: there is no UserCodeGuard
-  void (*report_callback_crash)(const std::string&) = nullptr;
+  void (*report_callback_crash)(const std::string&) = report_user_code_failure;
   typed::RunningCommand running;
   std::chrono::milliseconds hang_timeout{10'000};
   bool is_library_call = false;
@@ -46,7 +49,9 @@ std::string_view target_name() {
 
 /// Formats a state machine command: "add 5".
 std::string phrase(const typed::Call& call) {
-  return typed::phrase(*crash_handler_state().target->user_type(), call);
+  const Target* const target = crash_handler_state().target;
+  SNOWFLK_ASSERT(target != nullptr);  // Only a guard's service records a running command.
+  return typed::phrase(*target->user_type(), call);
 }
 
 void report_user_code_failure(const std::string& message) {

@@ -217,6 +217,7 @@ void enter_run() {
   feed_standard_input();
 }
 
+// NOLINTNEXTLINE(clang-analyzer-core.uninitialized.UndefReturn): it assumes a new scheduler().
 Thread& current_thread() { return *scheduler().current; }
 std::span<Thread> threads() {
   return {reinterpret_cast<Thread*>(scheduler().slots.data()), scheduler().slots_used};

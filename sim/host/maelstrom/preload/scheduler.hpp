@@ -58,6 +58,7 @@ bool is_controlled();
 /// and before creating anything that fork() would share or lose.
 void enter_run();
 
+/// REQUIRES: is_controlled().
 Thread& current_thread();
 /// The slots that have been used so far; not all are live.
 std::span<Thread> threads();
