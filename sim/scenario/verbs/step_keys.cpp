@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/base/assert.hpp"
+#include "sim/base/forged_messages.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/syntax/values.hpp"
 

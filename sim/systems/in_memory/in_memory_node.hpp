@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 
 #include "sim/state/walk.hpp"
 #include "sim/systems/in_memory/registers.hpp"

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/machine/reply.hpp"
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
 

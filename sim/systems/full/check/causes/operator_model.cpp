@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/history/linearizability.hpp"
 

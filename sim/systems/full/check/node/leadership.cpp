@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/member_directories.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
 

@@ -1,5 +1,4 @@
 #include "sim/systems/full/check/state/model_agrees.hpp"
-#include "sim/systems/full/faults/tampering.hpp"
 
 #include <algorithm>
 
@@ -9,6 +8,8 @@
 #include "core/node/node.hpp"
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/disk/disk.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
 #include "sim/base/frame_inspection.hpp"
