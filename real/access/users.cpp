@@ -7,6 +7,7 @@
 
 #include "core/base/hash.hpp"
 #include "real/access/openssl_library.hpp"
+#include "real/config/config.hpp"
 
 namespace snowflk::real {
 namespace {
