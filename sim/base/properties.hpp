@@ -298,6 +298,9 @@ inline constexpr auto kProperties = [] {
      "limits in docs/run/STORAGE.md. The log is not checked in a step that writes a batch, or "
      "while a node with `repairs` knows no leader.",
      {PropertyFamily::full, 90, with::snapshots}},
+    {"space_for_startup", PropertyGroup::storage, "liveness",
+     "A node that lacks the disk space to start first removes the files that it no longer needs.",
+     {PropertyFamily::full, 1, with::small_disks, skip_reason_mask(disk_errors)}},
     {"drop_leaves_majority", PropertyGroup::storage, "safety",
      "A node discards its data to free disk space only if a majority still holds its committed "
      "entries. A leader permits this only while that majority is responsive.",

@@ -157,6 +157,7 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   if (take_scripted_failure(task.action)) error = DiskError::io;
   if (error) {
     counters_.scripted_errors += 1;
+    if (task.action == DiskActionKind::unlink) counters_.failed_unlinks += 1;
     fail(task);
   } else {
     error = execute(task);

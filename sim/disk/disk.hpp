@@ -57,6 +57,7 @@ struct DiskCounters {
   u64 write_errors = 0;
   u64 sync_errors = 0;
   u64 scripted_errors = 0;  // errors of any kind injected by a script
+  u64 failed_unlinks = 0;   // those of them that left a file behind
   u64 read_errors = 0;
   u64 short_writes = 0;
   u64 short_reads = 0;
@@ -74,10 +75,10 @@ struct DiskCounters {
   u64 ignored_syncs = 0;          // syncs that reported success and made nothing durable
   u64 unsynced_change_count = 0;  // unsynced changes at the last power loss with a scripted outcome
   SNOWFLK_STATE(bytes_written, largest_write, writes, syncs, reads, write_errors, sync_errors,
-                scripted_errors, read_errors, short_writes, short_reads, writebacks, no_space,
-                sectors_at_risk, bits_flipped, damaged_ranges, garbage, sector_faults_injected,
-                bad_sector_reads, sector_fault_reads, lost_files, wipes, ignored_syncs,
-                unsynced_change_count);
+                scripted_errors, failed_unlinks, read_errors, short_writes, short_reads, writebacks,
+                no_space, sectors_at_risk, bits_flipped, damaged_ranges, garbage,
+                sector_faults_injected, bad_sector_reads, sector_fault_reads, lost_files, wipes,
+                ignored_syncs, unsynced_change_count);
 };
 
 class Disk {

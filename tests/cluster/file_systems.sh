@@ -50,11 +50,12 @@ start() {  # start ID DIRECTORY PEERS
   nodes[$1]=$!
 }
 # Takes every free block, as another program would.
-fill() {
-  local bytes
+fill() {  # fill [FILE]
+  local bytes file=${1:-$disk/filler}
+  touch "$file"
   for bytes in 16777216 1048576 65536 4096 4096; do
     sync -f "$disk"
-    while fallocate -o "$(stat -c %s "$disk/filler")" -l $bytes "$disk/filler" 2>/dev/null; do
+    while fallocate -o "$(stat -c %s "$file")" -l $bytes "$file" 2>/dev/null; do
       :
     done
   done
@@ -73,7 +74,6 @@ else
   truncate -s 300M "$work/image"
   "mkfs.$type" -q "$work/image" >/dev/null && mount -o loop "$work/image" "$disk" || exit 77
 fi
-touch "$disk/filler"
 
 echo "== The tests of the disk driver"
 TMPDIR=$disk "$test_real" --filenames-as-tags '[#file_disk_test]' || exit 1
@@ -107,6 +107,14 @@ says 'disk is full' set refused 1 || fail "a write is not refused"
 stop 1
 start 1 "$disk/data" 1=127.0.0.1:7101
 soon says "^$written$" dbsize || fail "the node does not restart with $written keys"
+
+echo "== It restarts even if a file that a crash left behind holds all free space"
+for leftover in RESERVE.0 merged-0000000000000100.dat seg-0000000000000200.log; do
+  stop 1
+  fill "$disk/data/$leftover"
+  start 1 "$disk/data" 1=127.0.0.1:7101
+  soon says "^$written$" dbsize || fail "the node does not restart beside $leftover"
+done
 
 echo "== Writes resume after deletes"
 says ^OK flushall || fail "a delete fails"

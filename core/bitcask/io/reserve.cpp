@@ -44,7 +44,13 @@ void Reserve::schedule_attempt(Instant retry_at) {
   attempted_reserve_bytes_ = released_ ? bytes_ : target_reserve_bytes_;
 }
 
+void Reserve::remove_stale_files(Output out) {
+  for (const FileId file : stale_reserve_files_) issue(Unlink{.file = file}, out);
+  stale_reserve_files_.clear();
+}
+
 bool Reserve::release(Output out) {
+  remove_stale_files(out);  // A probe that a crash interrupted may hold all the free space.
   disk_full_unconfirmed_ = false;
   if (released_ || bytes_ == 0) return false;
   if (step_ == ReservePhase::allocating) {
@@ -103,8 +109,7 @@ bool Reserve::make_progress(Instant now, Output out) {
   } else if (now < deadline()) {
     return false;
   }
-  for (const FileId file : stale_reserve_files_) issue(Unlink{.file = file}, out);
-  stale_reserve_files_.clear();
+  remove_stale_files(out);
   step_ = ReservePhase::idle;
   if (released_ || attempted_reserve_bytes_ > bytes_) probe(out);
   return false;

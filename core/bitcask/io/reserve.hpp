@@ -29,7 +29,8 @@ class Reserve {
   /// Whether the file was short at startup, and it is not yet known whether the disk is really
   /// full.
   [[nodiscard]] bool is_disk_full_unconfirmed() const { return disk_full_unconfirmed_; }
-  /// Truncates the reserve to free its space. Returns false if there is nothing to release.
+  /// Truncates the reserve to free its space, and removes leftover reserve files. Returns false if
+  /// there is no reserve to release.
   bool release(Output out);
   /// Creates or grows the reserve if an attempt is due. Returns true if an attempt to restore a
   /// released reserve has just failed.
@@ -66,6 +67,7 @@ class Reserve {
   u64 issue(const DiskAction& action, Output out);
   void schedule_attempt(Instant retry_at);
   void probe(Output out);
+  void remove_stale_files(Output out);
 
   ReservePhase step_ = ReservePhase::idle;
   u64 target_reserve_bytes_ = 0;

@@ -47,6 +47,7 @@ class MetaWriter {
   [[nodiscard]] bool is_quiescent() const { return !dirty_ && first_operation_ == 0; }
   /// The newest durable generation.
   [[nodiscard]] const Meta& durable() const { return durable_; }
+  [[nodiscard]] bool has_write_in_flight() const { return first_operation_ != 0; }
   /// The ticket of the oldest change that is not yet durable; 0 if none.
   [[nodiscard]] u64 first_waiting_ticket() const;
 

@@ -162,7 +162,7 @@ void SegmentRotator::on_meta_durable(const MetaWriter& meta, Output out) {
 }
 
 // Unlinks stale files and obsolete segments. If a crash undoes that, the next startup repeats it.
-void SegmentRotator::remove_files(Output out) {
+void SegmentRotator::remove_files(Output out, std::span<const u64> kept) {
   has_pending_removals_ = false;
   const auto is_pinned = [&](FileId file) {
     const bool pinned = std::ranges::binary_search(pinned_file_ids_, file);
@@ -182,6 +182,7 @@ void SegmentRotator::remove_files(Output out) {
     const auto existing_removal =
         std::ranges::find(removals_, listed_segment.segment, &Removal::segment);
     if (!listed_segment.is_obsolete_segment || existing_removal != removals_.end() ||
+        std::ranges::count(kept, listed_segment.segment) != 0 ||
         is_pinned({FileKind::segment, listed_segment.segment})) {
       continue;
     }

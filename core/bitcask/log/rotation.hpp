@@ -10,6 +10,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -106,6 +107,9 @@ class SegmentRotator {
     schedule_file_removal(file);
     has_pending_removals_ = true;
   }
+  /// Removes stale files and obsolete segments now, except the segments in `kept`. REQUIRES: no
+  /// manifest that a later startup could read needs the removed files.
+  void remove_files(Output out, std::span<const u64> kept = {});
   /// Pins `files` against removal, replacing the previous set. REQUIRES: `files` is sorted.
   void pin(std::vector<FileId> files) {
     has_pending_removals_ = has_pending_removals_ || pin_delays_removal_;
@@ -138,7 +142,6 @@ class SegmentRotator {
   void write_next_manifest(Output out);
   void write_manifest(Output out);
   void rename_manifest(Output out);
-  void remove_files(Output out);
   u64 issue(const DiskAction& action, Output out);
 
   RotationStep step_ = RotationStep::idle;

@@ -2,6 +2,7 @@
 #include "core/bitcask/store/store.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -234,6 +235,20 @@ void Store::begin_incarnation(Output out) {
                recovery_.missing_meta_files_mask(), out);
 }
 
+// Leftover files are normally removed after startup, but they may hold the space that startup
+// needs. Once the recovered metadata is durable, no older manifest can return and refer to them.
+void Store::remove_leftovers_for_space(Output out) {
+  if (meta_.has_write_in_flight() || std::exchange(has_removed_leftovers_, true)) return;
+  // This gives up a partly received snapshot.
+  for (const FoundFile& found : std::exchange(recovered_.unlisted, {})) {
+    rotation_.schedule_file_removal(found.file);
+  }
+  // The durable manifest does not yet mark these segments obsolete.
+  std::vector<u64> kept = recovery_.obsolete_segments();
+  std::ranges::copy(recovery_.superseded_segments(), std::back_inserter(kept));
+  rotation_.remove_files(out, kept);
+}
+
 /// Makes a segment of the usual size, or a larger one if a batch with `body_bytes` needs it.
 void Store::make_segment(u64 preferred_bytes, u64 body_bytes, u64 base_index,
                          unsigned missing_meta_files_mask, Output out) {
@@ -293,6 +308,7 @@ void Store::record_entry_locations() {
 void Store::flush(Instant now, LogIndex commit, Output out) {
   if (stopped()) return;
   rotation_.flush(now, out);
+  if (state_ == StoreState::opening && lacks_space()) remove_leftovers_for_space(out);
   if (state_ != StoreState::ready) return;
   meta_.flush(out);
   if (installing_) return;  // The install discards all segments.

@@ -348,6 +348,7 @@ class Store {
   void record_entry_locations();
   void on_manifest_edit_durable();
   void end_damage_scan();
+  void remove_leftovers_for_space(Output out);
   void make_segment(u64 preferred_bytes, u64 body_bytes, u64 base_index,
                     unsigned missing_meta_files_mask, Output out);
   [[nodiscard]] BatchContext batch_context(LogIndex commit) const;
@@ -380,6 +381,7 @@ class Store {
   u64 completed_snapshot_count_ = 0;
   u64 pending_manifest_generation_ = 0;  // manifest generation that edit() is writing; 0 if none
   bool installing_ = false;
+  bool has_removed_leftovers_ = false;  // by remove_leftovers_for_space()
   std::vector<u64> recently_merged_files_;
   SegmentSizes segment_size_limits_;
   bool is_scanning_damage_ = false;
@@ -391,8 +393,9 @@ class Store {
                 ticket_, durable_index_, sync_marker_due_at_, newly_durable_derived_records_,
                 derived_flush_requested_, segment_starts_, durable_manifest_,
                 completed_snapshot_count_, pending_manifest_generation_, installing_,
-                recently_merged_files_, segment_size_limits_, is_scanning_damage_,
-                damage_scan_result_, last_reported_corrupt_record_, last_retired_segment_);
+                has_removed_leftovers_, recently_merged_files_, segment_size_limits_,
+                is_scanning_damage_, damage_scan_result_, last_reported_corrupt_record_,
+                last_retired_segment_);
 };
 
 }  // namespace snowflk::bitcask

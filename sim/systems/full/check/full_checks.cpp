@@ -36,6 +36,7 @@
 #include "sim/systems/full/check/storage/refusals.hpp"
 #include "sim/systems/full/check/storage/retention_limits.hpp"
 #include "sim/systems/full/check/storage/snapshot_rules.hpp"
+#include "sim/systems/full/check/storage/startup_space.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "snowflk/any_machine.hpp"
@@ -166,6 +167,7 @@ void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
   const Host& host = world.host(record.node);
   record_finding(check_disk_rules(host, *record.effects, checked()));
   record_finding(check_hint_copy_fallback(view, host.disk));
+  record_finding(check_space_for_startup(view, host.disk));
   record_finding(no_false_removal_.observe(world, record.node, checked()));
   if (world.options().node.leases) record_finding(leases_.observe(world, record.node, checked()));
   if (!view.events.empty()) reference_model_checker_.observe(world, view);
