@@ -111,6 +111,7 @@ soon says "^$written$" dbsize || fail "the node does not restart with $written k
 echo "== It restarts even if a file that a crash left behind holds all free space"
 for leftover in RESERVE.0 merged-0000000000000100.dat seg-0000000000000200.log; do
   stop 1
+  truncate -s 0 "$disk/data/RESERVE.4194304"  # The node has released its reserve.
   fill "$disk/data/$leftover"
   start 1 "$disk/data" 1=127.0.0.1:7101
   soon says "^$written$" dbsize || fail "the node does not restart beside $leftover"
