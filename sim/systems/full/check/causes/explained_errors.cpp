@@ -73,6 +73,14 @@ bool any_node_has_run_older_version(const World& world) {
   return world.options().node.minor < wire::kProtocolVersion || first_version(world.options()) < 0;
 }
 
+/// The world learns the members from running nodes, so it misses a commit by a node that halts in
+/// the same step.
+bool may_know_of_removal(const Step& step) {
+  const bool has_left_raft =
+      step.timeline.previous_phase() == node::Phase::running && step.view.raft == nullptr;
+  return has_left_raft || !step.world.members().has(step.view.node);
+}
+
 /// `request` is null if a peer has forwarded it, so that its age is unknown.
 bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_view text,
                     const Request* request) {
@@ -86,7 +94,7 @@ bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_
     // A node that halts in this step has no term to compare.
     return request == nullptr || view.raft == nullptr || view.term != request->term;
   }
-  if (text == machine::kRemovedText) return !world.members().has(view.node);
+  if (text == machine::kRemovedText) return may_know_of_removal(step);
   if (text == machine::kDiskFullText) return any_node_may_lack_space(world);
   if (text == machine::kDiskErrorText) return may_lack_space(host) || may_fail_reads(host);
   if (text.starts_with("MISCONF")) {  // The node is out of service, or has lost a value.
