@@ -235,19 +235,20 @@ class ExportedProcesses {
 
 /// Knossos: the key is part of the value, as in jepsen.independent. Porcupine: it has its own
 /// field.
-void write_edn_event(const HistoryFileEvent& file_event, u64 process, const EdnOperation& edn_op,
-                     std::string_view type, std::optional<std::string_view> value,
-                     HistoryFormat file_format, std::string& out) {
+std::string edn_event(const HistoryFileEvent& file_event, u64 process, const EdnOperation& edn_op,
+                      std::string_view type, std::optional<std::string_view> value,
+                      HistoryFormat file_format) {
   std::string text = edn_text(value);
   if (edn_op.f == "cas") text = fmt::format("[{} {}]", edn_text(edn_op.old_value), text);
   const std::string key = edn_text(edn_op.key);
-  out += fmt::format("{{:process {}, :type :{}, :f :{}", process, type, edn_op.f);
+  std::string out = fmt::format("{{:process {}, :type :{}, :f :{}", process, type, edn_op.f);
   if (file_format == HistoryFormat::knossos) {
     out +=
         ", :value [" + key + " " + text + "], :time " + std::to_string(time_of(file_event)) + "}\n";
   } else {
     out += ", :key " + key + ", :value " + text + "}\n";
   }
+  return out;
 }
 
 std::expected<std::string, std::string> write_edn(const History& history,
@@ -279,7 +280,7 @@ std::expected<std::string, std::string> write_edn(const History& history,
     std::optional<std::string_view> value = edn_op->value;
     if (edn_op->is_read && file_event.is_return) value = get_reply_value(reply);
     if (edn_op->is_read && file_event.is_return && !knossos && !value) value = "";
-    write_edn_event(file_event, process, *edn_op, type, value, file_format, out);
+    out += edn_event(file_event, process, *edn_op, type, value, file_format);
   }
   if (out.empty() && !history.operations().empty()) {
     return cannot_express("a history in which every operation failed");
