@@ -7,6 +7,7 @@
 #include "core/node/node.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
 #include "sim/base/frame_inspection.hpp"
+#include "sim/systems/full/check/storage/manifest_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -27,16 +28,13 @@ bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
           return manifest_segment.segment == file.number && manifest_segment.is_obsolete_segment;
         });
   }
-  const auto& listed = file.kind == bitcask::FileKind::merged ? manifest.merged : manifest.hints;
-  return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) != 0;
+  return lists_snapshot_file(manifest, file);
 }
 
 std::vector<bitcask::FileId> unlisted_snapshot_files(const node::Node& node) {
   std::vector<bitcask::FileId> unlisted;
   for (const auto& [file, size] : node.files()) {
-    const bool is_snapshot_file =
-        file.kind == bitcask::FileKind::merged || file.kind == bitcask::FileKind::hint;
-    if (is_snapshot_file && !is_listed_in(node.store().durable_manifest(), file)) {
+    if (is_snapshot_file(file) && !lists_snapshot_file(node.store().durable_manifest(), file)) {
       unlisted.push_back(file);
     }
   }

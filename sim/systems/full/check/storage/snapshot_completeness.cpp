@@ -7,15 +7,14 @@
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "sim/systems/full/check/causes/damage_record.hpp"
+#include "sim/systems/full/check/storage/manifest_files.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 bool manifest_lists_file(const bitcask::Manifest& manifest, bitcask::FileId file) {
-  if (file.kind == bitcask::FileKind::merged) {
-    return std::ranges::count(manifest.merged, file.number, &bitcask::ManifestFile::number) != 0;
-  }
+  if (file.kind == bitcask::FileKind::merged) return lists_snapshot_file(manifest, file);
   return std::ranges::any_of(
       manifest.segments, [&](const bitcask::ManifestSegment& manifest_segment) {
         return manifest_segment.segment == file.number && !manifest_segment.is_obsolete_segment;

@@ -6,20 +6,17 @@
 
 #include "core/bitcask/io/reserve.hpp"
 #include "core/node/node.hpp"
+#include "sim/systems/full/check/storage/manifest_files.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 bool is_leftover(bitcask::FileId file, const bitcask::Manifest& manifest) {
-  using bitcask::FileKind;
-  if (file.kind == FileKind::segment) {
+  if (file.kind == bitcask::FileKind::segment) {
     return std::ranges::count(manifest.segments, file.number, &bitcask::ManifestSegment::segment) ==
            0;
   }
-  if (file.kind == FileKind::merged || file.kind == FileKind::hint) {
-    const auto& listed = file.kind == FileKind::merged ? manifest.merged : manifest.hints;
-    return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) == 0;
-  }
+  if (is_snapshot_file(file)) return !lists_snapshot_file(manifest, file);
   return file == bitcask::Reserve::kSpaceProbeFile;
 }
 
