@@ -73,20 +73,51 @@ bool any_node_has_run_older_version(const World& world) {
   return world.options().node.minor < wire::kProtocolVersion || first_version(world.options()) < 0;
 }
 
-/// The world learns the members from running nodes, so it misses a commit by a node that halts in
-/// the same step.
-bool may_know_of_removal(const Step& step) {
-  const bool has_left_raft =
-      step.timeline.previous_phase() == node::Phase::running && step.view.raft == nullptr;
-  return has_left_raft || !step.world.members().has(step.view.node);
+/// Whether the step's input is a follower's reply to a heartbeat of the node's current term. A
+/// follower that is too old for the leader's log does not count.
+bool received_heartbeat_reply(const StepView& view) {
+  if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::AppendEntriesReply>) return false;
+  const u16 version = wire::frame_protocol_version(view.received_frame).value_or(0);
+  if (version < view.state->versions().needed()) return false;
+  const auto reply = peek_fields<raft::AppendEntriesReply>(view.received_frame);
+  return reply && reply->term == view.term && view.events.empty();
+}
+
+}  // namespace
+
+Finding ExplainedErrors::observe(const Step& step) {
+  const StepView& view = step.view;
+  if (!view.events.empty()) {
+    if (Finding finding = check_events(step)) return finding;
+  }
+  track_node(view);
+  if (view.replies.empty() && view.sends.empty()) return std::nullopt;
+  return check_replies(step);
+}
+
+void ExplainedErrors::track_node(const StepView& view) {
+  Leader& leader = leaders_[view.node.value - 1];
+  leader.clocks.observe(view);
+  if (view.raft != nullptr) leader.has_own_removal = !view.raft->configuration().has(view.node);
+  if (view.role != raft::Role::leader) {
+    leader.last_reply_at = {};
+  } else if (view.raft->configuration().has(view.received_from) && received_heartbeat_reply(view)) {
+    leader.last_reply_at[view.received_from.value - 1] = view.clock;
+  }
+  if (view.booted || (!view.disk_read_in_flight && view.state->disk_is_idle())) {
+    leader.disk_busy_since.reset();
+  } else if (!leader.disk_busy_since) {
+    leader.disk_busy_since = view.clock;
+  }
 }
 
 /// `request` is null if a peer has forwarded it, so that its age is unknown.
-bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_view text,
-                    const Request* request) {
+bool ExplainedErrors::explains_error(const Step& step, std::string_view text,
+                                     const Request* request) const {
   const World& world = step.world;
   const StepView& view = step.view;
   const Host& host = world.host(view.node);
+  const Leader& leader = leaders_[view.node.value - 1];
   if (const auto is_explained = explains_timeout(step, text, request)) return *is_explained;
   if (text == machine::kLoadingText) return step.timeline.previous_phase() == node::Phase::booting;
   if (text == machine::kBusyText) return has_reached_limit(step);
@@ -94,7 +125,11 @@ bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_
     // A node that halts in this step has no term to compare.
     return request == nullptr || view.raft == nullptr || view.term != request->term;
   }
-  if (text == machine::kRemovedText) return may_know_of_removal(step);
+  if (text == machine::kRemovedText) {
+    // The world learns the members from running nodes, so it misses the commit by a node that halts
+    // in the same step.
+    return !world.members().has(view.node) || (view.raft == nullptr && leader.has_own_removal);
+  }
   if (text == machine::kDiskFullText) return any_node_may_lack_space(world);
   if (text == machine::kDiskErrorText) return may_lack_space(host) || may_fail_reads(host);
   if (text.starts_with("MISCONF")) {  // The node is out of service, or has lost a value.
@@ -105,7 +140,8 @@ bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_
   if (text == "ERR unknown command" || text.starts_with("ERR the leader is too old")) {
     return any_node_has_run_older_version(world);
   }
-  if (text.contains("no majority agrees on the time")) return !clocks.holds_for_majority(view);
+  if (text.contains("no majority agrees on the time"))
+    return !leader.clocks.holds_for_majority(view);
   if (text.contains("too old for its cluster")) return may_have_run_older_version(world);
   if (text.contains("this node does not count")) {
     return may_have_unknown_directory(world, view.node);
@@ -113,12 +149,12 @@ bool explains_error(const Step& step, const ClockAgreement& clocks, std::string_
   return true;  // Admin commands have operator_model.
 }
 
-Finding check_replies(const Step& step, const ClockAgreement& clocks) {
+Finding ExplainedErrors::check_replies(const Step& step) const {
   const StepView& view = step.view;
   const auto check = [&](Bytes reply, const Request* request) -> Finding {
     const std::string_view text = node_error_text(reply);
     view.mark_property_checked("explained_errors");
-    if (text.empty() || explains_error(step, clocks, text, request)) return std::nullopt;
+    if (text.empty() || explains_error(step, text, request)) return std::nullopt;
     Violation violation = make_step_violation(
         view, "explained_errors",
         fmt::format("answers \"{}\", but no fault, timeout or limit explains that", text),
@@ -141,43 +177,6 @@ Finding check_replies(const Step& step, const ClockAgreement& clocks) {
     }
   }
   return std::nullopt;
-}
-
-/// Whether the step's input is a follower's reply to a heartbeat of the node's current term. A
-/// follower that is too old for the leader's log does not count.
-bool received_heartbeat_reply(const StepView& view) {
-  if (peek_kind(view.received_frame) != wire::kFrameKindOf<raft::AppendEntriesReply>) return false;
-  const u16 version = wire::frame_protocol_version(view.received_frame).value_or(0);
-  if (version < view.state->versions().needed()) return false;
-  const auto reply = peek_fields<raft::AppendEntriesReply>(view.received_frame);
-  return reply && reply->term == view.term && view.events.empty();
-}
-
-}  // namespace
-
-Finding ExplainedErrors::observe(const Step& step) {
-  const StepView& view = step.view;
-  if (!view.events.empty()) {
-    if (Finding finding = check_events(step)) return finding;
-  }
-  track_node(view);
-  if (view.replies.empty() && view.sends.empty()) return std::nullopt;
-  return check_replies(step, leaders_[view.node.value - 1].clocks);
-}
-
-void ExplainedErrors::track_node(const StepView& view) {
-  Leader& leader = leaders_[view.node.value - 1];
-  leader.clocks.observe(view);
-  if (view.role != raft::Role::leader) {
-    leader.last_reply_at = {};
-  } else if (view.raft->configuration().has(view.received_from) && received_heartbeat_reply(view)) {
-    leader.last_reply_at[view.received_from.value - 1] = view.clock;
-  }
-  if (view.booted || (!view.disk_read_in_flight && view.state->disk_is_idle())) {
-    leader.disk_busy_since.reset();
-  } else if (!leader.disk_busy_since) {
-    leader.disk_busy_since = view.clock;
-  }
 }
 
 Finding ExplainedErrors::check_events(const Step& step) const {

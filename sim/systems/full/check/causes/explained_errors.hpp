@@ -28,9 +28,13 @@ class ExplainedErrors {
     std::array<Instant, kNodesMax> last_reply_at{};  // by follower; zero if none in this term
     std::optional<Instant> disk_busy_since;
     ClockAgreement clocks;
+    bool has_own_removal = false;  // in its log, as of its last step in Raft
   };
 
   void track_node(const StepView& view);
+  [[nodiscard]] Finding check_replies(const Step& step) const;
+  [[nodiscard]] bool explains_error(const Step& step, std::string_view text,
+                                    const NodeTimeline::Request* request) const;
   [[nodiscard]] Finding check_events(const Step& step) const;
   [[nodiscard]] bool explains_step_down(const Step& step, const raft::SteppedDown& event) const;
 
