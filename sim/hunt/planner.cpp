@@ -157,13 +157,15 @@ HuntPlanner::Plan HuntPlanner::plan() {
   const Method& method = methods_[at];
   std::vector<CorpusEntry>& entries = corpus_[method.nodes->mode];
   if (method.name == kSeedMethod || entries.empty()) {
+    const auto seed_method = std::ranges::find(methods_, method.nodes, &Method::nodes);
+    SNOWFLK_ASSERT(seed_method->name == kSeedMethod);
     const auto seed = static_cast<u32>(prng_.next());
     const auto scale = static_cast<u32>(target_.scope.time_scale.value / milliseconds(1).value);
     return {{.nodes = method.nodes,
              .seed = seed,
              .generator = method.nodes->generator,
              .time_scale_ms = scale},
-            at};
+            static_cast<std::size_t>(seed_method - methods_.begin())};
   }
   const CorpusEntry& parent = draw_parent(entries);
   const auto mutation_operator =

@@ -39,7 +39,9 @@ std::optional<FileError> parse_corpus(const std::string& name, std::string_view 
     const std::string_view line = take_corpus_line(text);
     if (line.empty() || line.starts_with('#') || line == kCorpusHeader) continue;
     const auto recipe = sim::hunt::parse_recipe(line);
-    if (!recipe) return make_line_error(name, number, "invalid corpus entry; remove it");
+    if (!recipe) {
+      return make_line_error(name, number, "invalid corpus entry, or one from a newer release");
+    }
     corpus.push_back(*recipe);
   }
   return std::nullopt;

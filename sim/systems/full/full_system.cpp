@@ -129,8 +129,8 @@ class FullSystem final : public System {
   [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
     std::string why = System::unsupported_scope(scope);
     if (!why.empty() || !scope.limits_cluster_size()) return why;
-    return "--nodes needs your own Raft or Raft-only nodes (--mode protocol); for full nodes, "
-           "write a scenario with \"swarm\": true and \"nodes\"";
+    return "--nodes needs your own Raft or Raft-only nodes (--mode protocol, or --without "
+           "whole in a hunt); for full nodes, write a scenario with \"swarm\": true and \"nodes\"";
   }
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     if (key == "snapshot") return {};

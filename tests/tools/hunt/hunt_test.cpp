@@ -52,6 +52,23 @@ TEST_CASE("new worlds take turns with the built-in corpus, but follow the user's
   CHECK(new_worlds("--runs 12 --corpus .") == 1);
 }
 
+TEST_CASE("a hunt warns if it ends before the user's corpus does") {
+  const Scratch scratch;
+  scratch.file("a.corpus", "snowflk corpus 1\np1\np2\np3\n");
+  const std::string hunt = "--without corpus,whole --corpus . ";
+  CHECK(hunted(scratch, hunt + "--runs 3 --strict")["warnings"].empty());
+  const Ran ran = snowflk(scratch, "sim hunt " + hunt + "--runs 2 --strict --json");
+  CHECK(ran.exit == 8);
+  CHECK(ran.out.contains("1 of the 3 entries of --corpus were not run; raise --runs"));
+}
+
+TEST_CASE("a hunt credits a new seed to no mutation method") {
+  const nlohmann::json summary = hunted(Scratch{}, "--without corpus,whole --runs 16");
+  for (const auto& method : summary["methods"]) {
+    CHECK(method["worlds"] == (method["name"] == "seed" ? 16 : 0));
+  }
+}
+
 TEST_CASE("a hunt that uses up its budget exits with 0") {
   CHECK(hunted(Scratch{}, "--without corpus,whole --budget 2s")["failures"].empty());
 }
@@ -64,6 +81,8 @@ TEST_CASE("a hunt refuses invalid arguments and corpora before it begins") {
   check_refused(scratch, "sim hunt --shard 4/4", "--shard");
   check_refused(scratch, "sim hunt --without whole,protocol", "every kind of node");
   check_refused(scratch, "sim hunt --corpus ''", "--corpus");
+  check_refused(scratch, "sim hunt --corpus missing --distil b.corpus", "no such directory");
+  check_refused(scratch, "sim hunt --example-raft=bogus", "must be timer, vote");
   scratch.file("._a.corpus", "hidden");
   scratch.file("0.corpus", "");
   scratch.file("a.corpus", "w1\n");

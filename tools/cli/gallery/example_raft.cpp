@@ -32,6 +32,11 @@ Exit run_with_example_raft(const Target& target, const Action& action) {
                     "standard binary) for this flag",
                     kExampleRaftFlag, target.name()));
   }
+  try {
+    static_cast<void>(snowflk_example::mistake(""));
+  } catch (const std::invalid_argument& unknown_name) {
+    return fail_with(fmt::format("{}: {}", kExampleRaftFlag, unknown_name.what()));
+  }
   const UserCodeGuard code{protocol_of<snowflk_example::MyRaft>()};
   Target example = code.target();
   // The commands that a failure report suggests must enable the same bug.

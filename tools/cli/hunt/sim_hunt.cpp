@@ -1,5 +1,6 @@
 // `snowflk sim hunt`: coverage-guided search for failures.
 
+#include <filesystem>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -82,6 +83,11 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
   const auto scope_error =
       sim::system_of(hunt_target.user_code, kinds[0]->mode).unsupported_scope(hunt_target.scope);
   if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));
+  if (std::error_code error; !arguments.minimized_corpus_path.empty() &&
+                             !arguments.corpus.empty() &&
+                             !std::filesystem::exists(arguments.corpus, error) && !error) {
+    return std::unexpected(fail_with("--corpus: no such directory: " + arguments.corpus));
+  }
   std::optional<FileError> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   remove_unusable(options.corpus, kinds);
@@ -94,6 +100,18 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
   if (problem) return std::unexpected(fail_with(*problem));
   remove_unusable(options.corpus, kinds);
   return options;
+}
+
+/// The entries of --corpus run first. One that was left out may be a known failure.
+void report_unfinished_corpus(u64 runs, u64 entries, const SearchOptions& search) {
+  const std::string_view limit = search.budget ? "--budget" : "--runs";
+  if (runs < entries) {
+    warn(fmt::format("{} of the {} entries of --corpus were not run; raise {}, or use --distil",
+                     entries - runs, entries, limit));
+  } else if (runs == entries && !search.json) {
+    print_error(fmt::format("the hunt ran only the entries of --corpus; raise {} to try new worlds",
+                            limit));
+  }
 }
 
 Exit run(const Target& target, const HuntArguments& arguments) {
@@ -130,11 +148,8 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   const sim::hunt::HuntStatistics hunt_stats = run_hunt(driver, hunt_target, *options, corpus);
   const bool is_saved = corpus.save(hunt_stats.corpus_entries);
   if (driver.failed_to_start()) return Exit::environment;
-  if (hunt_stats.runs > 0 && hunt_stats.runs <= options->entries_run_first &&
-      hunt_stats.failures.empty() && !search.json) {
-    print_error(fmt::format(
-        "the hunt tried no new world: the {} entries of --corpus run first; raise the budget",
-        options->entries_run_first));
+  if (hunt_stats.runs > 0 && hunt_stats.failures.empty() && !driver.interrupted()) {
+    report_unfinished_corpus(hunt_stats.runs, options->entries_run_first, search);
   }
   const Exit exit = report_hunt(target, hunt_target, driver, hunt_stats, !arguments.no_shrink);
   return !is_saved && exit == Exit::pass ? Exit::environment : exit;
