@@ -333,6 +333,8 @@ void FullChecks::check_replies(const World& world, const SessionlessRun& session
 
 bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
   if (divergence_is_unrepairable(world)) return true;
+  const auto has_lied = [](const Host& host) { return host.disk.counters().ignored_syncs != 0; };
+  if (std::ranges::any_of(world.supervisor().hosts(), has_lied)) return true;
   if (found && clock_faults_explain(world, *found)) return true;
   if (!found || found->property != "convergence") return false;
   // A new cluster needs all its initial members, so it need not converge if one is lost too early.

@@ -1,6 +1,7 @@
 // The effect and timing of each script command.
 #include <algorithm>
 
+#include "sim/check/outcomes.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
@@ -293,11 +294,20 @@ TEST_CASE("a cluster serves while its clocks drift and jump") {
     {"until": "answered"}, {"expect": {"reply": {"w": "OK"}}})")));
 }
 
+TEST_CASE("the reply to a leadership transfer counts as a check of the operator model") {
+  const RunResult result = run_of(R"("form": 2, "release": "current", "script": [
+    {"until": "leader"}, {"run": "1s"}, {"transfer": 1}, {"run": "2s"}])");
+  CHECK(outcomes_of(result.property_checks, WorldOptions{}, "")[Property{"operator_model"}.index] ==
+        "held");
+}
+
 TEST_CASE("a scenario with a verdict passes only if it ends in that violation") {
   const std::string lies = R"("script": [{"until": "leader", "as": "a"}, {"lie": "all"},
     {"propose": ["SET", "x", 1], "as": "w"}, {"until": "answered"},
     {"power_cut": "all", "unsynced": "lost"}, {"restart": "all"}, {"run": "1s"}])";
-  CHECK(!passes(lies));
+  const RunResult lost = run_of(lies);
+  REQUIRE(lost.violation);
+  CHECK(lost.violation->details.contains("outside the fault model"));
   CHECK(passes(lies + R"(, "verdict": "safety")"));
   CHECK(!passes(lies + R"(, "verdict": "liveness")"));
   CHECK(!passes(lies + R"(, "verdict": "safety", "property": "log_matching")"));

@@ -175,6 +175,9 @@ Finding OperatorModel::check(const History& history, CheckedProperties& checked)
     const Operation& operation = history.operations()[at];
     if (operation.outcome != Outcome::ok || history.reply(operation).starts_with('-')) continue;
     const std::string_view name = history.word(operation, 0);
+    if (is_word(name, "raft.transfer") || is_word(name, "raft.giveup")) {
+      checked.note("operator_model");
+    }
     if (is_word(name, "raft.transfer") && names_other_target(history, operation)) {
       return wrong_reply(history, {at}, "it names another member");
     }
