@@ -1,6 +1,7 @@
 #include "sim/systems/full/converge/full_rules.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -56,6 +57,30 @@ bool abstains_from_comparison(const World& world, NodeId node) {
          full_node(world, node).comparison().last_hash_failed();
 }
 
+/// Returns true if `node` abstains for good. The scrub that would find its corrupt value runs only
+/// while all members participate, and the others form a majority.
+bool abstains_permanently(const World& world, NodeId node) {
+  const bool is_scrubbing =
+      participant_count(world) == world.member_ids().size() && world.members().can_spare(node);
+  return !is_scrubbing && abstains_from_comparison(world, node);
+}
+
+/// Returns true if state comparison cannot find the divergence, because a member abstains for good
+/// and all the others agree.
+bool abstention_hides_divergence(const World& world) {
+  bool has_abstention = false;
+  std::set<CanaryKeyState> compared_states;
+  for (const NodeId member : world.member_ids()) {
+    if (!world.is_up(member)) continue;
+    if (abstains_permanently(world, member)) {
+      has_abstention = true;
+    } else {
+      compared_states.insert(canary_key_state(world.host(member)));
+    }
+  }
+  return has_abstention && compared_states.size() <= 1;
+}
+
 /// Returns true if a majority has `state`. Nodes with an unusable directory do not count, nor do
 /// wiped nodes that are down.
 bool majority_has_canary_state(const World& world, CanaryKeyState state) {
@@ -104,7 +129,7 @@ class FullConvergenceRules final : public ConvergenceRules {
                                              NodeId leader) const override {
     if (no_state_has_majority(world)) {
       const node::Comparison& state_comparison = full_node(world, node).comparison();
-      if (state_comparison.is_state_suspect()) return {};
+      if (state_comparison.is_state_suspect() || abstention_hides_divergence(world)) return {};
       if (state_comparison.has_unresolved_divergence() &&
           canary_presence_matches_majority(world, node)) {
         return {};
@@ -115,12 +140,7 @@ class FullConvergenceRules final : public ConvergenceRules {
           node.value);
     }
     if (canary_key_state(world.host(node)) == canary_key_state(world.host(leader))) return {};
-    // The scrub that would find the corrupt value runs only while all members participate.
-    const bool is_scrubbing = participant_count(world) == world.member_ids().size();
-    if (!is_scrubbing &&
-        abstains_from_comparison(world, has_minority_state(world, leader) ? leader : node)) {
-      return {};
-    }
+    if (abstains_permanently(world, has_minority_state(world, leader) ? leader : node)) return {};
     return fmt::format("n{} and the leader have different states for key \"{}\"", node.value,
                        kCanaryKey);
   }
