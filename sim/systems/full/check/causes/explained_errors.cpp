@@ -140,8 +140,9 @@ bool ExplainedErrors::explains_error(const Step& step, std::string_view text,
   if (text == "ERR unknown command" || text.starts_with("ERR the leader is too old")) {
     return any_node_has_run_older_version(world);
   }
-  if (text.contains("no majority agrees on the time"))
+  if (text.contains("no majority agrees on the time")) {
     return !leader.clocks.holds_for_majority(view);
+  }
   if (text.contains("too old for its cluster")) return may_have_run_older_version(world);
   if (text.contains("this node does not count")) {
     return may_have_unknown_directory(world, view.node);
