@@ -237,7 +237,7 @@ program=my_raft never_warns  swarm --seeds 1..30 --stage elections
 
 warns 8 'global variables'   run clients.json --seeds 1 --twice 100% --node "$flawed SharedCounter"
 prints 6 'global variables'  run restart.json --seeds 1 --twice 100% --node "$flawed Global"
-prints 6 'global variables'  hunt --runs 200 --nodes 1 --failures none --node "$flawed Global"
+prints 6 'global variables'  hunt --runs 1000 --nodes 1 --failures none --node "$flawed Global"
 prints 5 linearizability     run restart.json --process-per-start --node "$flawed Global"
 never_warns                  run restart.json --seeds 1 --twice 100% "${store[@]}"
 
