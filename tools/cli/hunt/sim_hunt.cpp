@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/hunt/corpus_files.hpp"
 #include "sim/host/hunt/hunt_report.hpp"
