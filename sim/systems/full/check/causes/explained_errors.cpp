@@ -99,7 +99,7 @@ void ExplainedErrors::track_node(const StepView& view) {
   Leader& leader = leaders_[view.node.value - 1];
   leader.clocks.observe(view);
   if (view.raft != nullptr) leader.has_own_removal = !view.raft->configuration().has(view.node);
-  if (view.role != raft::Role::leader) {
+  if (view.raft == nullptr || view.role != raft::Role::leader) {
     leader.last_reply_at = {};
   } else if (view.raft->configuration().has(view.received_from) && received_heartbeat_reply(view)) {
     leader.last_reply_at[view.received_from.value - 1] = view.clock;
