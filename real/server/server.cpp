@@ -207,6 +207,19 @@ void Server::log_divergence() {
   logged_divergence_warning_ = std::move(warning_text);
 }
 
+/// Logs a value that a state comparison could not read. The node keeps serving, and may not be able
+/// to repair the value for a long time.
+void Server::log_unreadable_value() {
+  const auto& location = node_.comparison().hash().last_unreadable_value();
+  if (!location) return;
+  if (logged_unreadable_value_ && logged_unreadable_value_->is_same_record(*location)) return;
+  logged_unreadable_value_ = location;
+  log(LogLevel::error,
+      "the value at byte {} of {} is corrupt or unreadable. This node keeps serving, but skips "
+      "state comparisons that include the value until it is repaired: see SERVER.md",
+      location->offset, bitcask::file_name(bitcask::data_file(location->segment)));
+}
+
 /// Logs that the leader has given up its lease for the rest of its term (docs/adr/0020).
 void Server::log_lease_loss() {
   const raft::Raft* const raft = node_.raft();
@@ -289,6 +302,7 @@ void Server::finish_iteration() {
   open_links_after_recovery();
   log_membership();
   log_divergence();
+  log_unreadable_value();
   log_lease_loss();
   warn_if_log_time_ahead();
   if (const auto message = type_file_updater_.take_log_message(); !message.empty()) {

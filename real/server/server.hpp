@@ -83,6 +83,7 @@ class Server final : private NodeInputSink, public StatusSource {
   void pause_clients(Duration span);
   void log_membership();
   void log_divergence();
+  void log_unreadable_value();
   void log_refusing_reason();
   void log_lease_loss();
   void warn_if_log_time_ahead();
@@ -131,6 +132,7 @@ class Server final : private NodeInputSink, public StatusSource {
   /// The warnings last logged, so that only changes are logged.
   std::string logged_membership_warning_;
   std::string logged_divergence_warning_;
+  std::optional<bitcask::RecordLocation> logged_unreadable_value_;
   std::string logged_refusing_reason_;
   std::string_view logged_lease_warning_;
   bool warned_log_time_ahead_ = false;

@@ -88,6 +88,26 @@ TEST_CASE("real nodes repair each other's logs") {
   }
 }
 
+TEST_CASE("a node that the cluster cannot spare logs a corrupt value once, and keeps serving") {
+  TestCluster cluster{{"value_cache: 0B"}};
+  const LocalNode& leader = cluster.leader();
+  REQUIRE(answers(leader, {"SET", "victim", "precious"}, "OK"));
+  for (const LocalNode& node : cluster.nodes()) {
+    REQUIRE(answers(node, {"GET", "victim"}, "precious"));
+  }
+  cluster.kill(cluster.follower());  // Pauses the scrub on the other two nodes.
+  const std::string warning = "is corrupt or unreadable. This node keeps serving";
+  const auto log = [&] { return testing::read_whole_file(leader.log); };
+  REQUIRE_FALSE(log().contains(warning));
+
+  corrupt_text(leader.data, "precious");
+  const bool has_warned = wait_until(kEnough, [&] { return log().contains(warning); });
+  INFO(cluster.logs());
+  REQUIRE(has_warned);
+  CHECK(answers(leader, {"SET", "other", "fine"}, "OK"));
+  CHECK(log().find(warning) == log().rfind(warning));
+}
+
 TEST_CASE("a damaged value of a single node stays marked in a backup and in a cluster made of it") {
   const testing::Scratch scratch;
   const std::string lone = scratch.path("lone");

@@ -117,8 +117,8 @@ void StateHash::read_next(const bitcask::Store& store, bitcask::Output out) {
   reader_.begin(bitcask::data_file(location.segment), location.offset, location.length, out);
 }
 
-/// Corruption is not reported here, because that would take the node out of service. The scrubber
-/// finds it at a time when the cluster can spare this node.
+/// Corruption is not reported to the store, because that would take the node out of service. The
+/// scrubber finds it at a time when the cluster can spare this node.
 bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                         const bitcask::Store& store, bitcask::Output out) {
   if (!reader_.on_read(id, bytes, out)) return false;
@@ -127,7 +127,9 @@ bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::Di
     return true;
   }
   SNOWFLK_ASSERT(!unread_values_.empty());
-  const auto record = store.check_record(unread_values_.back(), reader_.bytes());
+  const bitcask::RecordLocation& location = unread_values_.back();
+  const auto record = store.check_record(location, reader_.bytes());
+  if (!record && !store.was_merged(location)) last_unreadable_value_ = location;
   failed_ = !record;
   if (failed_) return true;
   add(record->key, record->value);

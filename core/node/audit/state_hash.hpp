@@ -72,6 +72,10 @@ class StateHash {
   [[nodiscard]] u64 bytes() const { return bytes_; }
   /// Total number of disk reads issued, over all hashes.
   [[nodiscard]] u64 reads() const { return reads_; }
+  /// The last value that was corrupt or could not be read, over all hashes. Used for a warning.
+  [[nodiscard]] const std::optional<bitcask::RecordLocation>& last_unreadable_value() const {
+    return last_unreadable_value_;
+  }
 
  private:
   void add(Bytes key, Bytes value);
@@ -83,7 +87,9 @@ class StateHash {
   bool failed_ = false;
   std::vector<bitcask::RecordLocation> unread_values_;
   bitcask::RangeReader reader_;
-  SNOWFLK_STATE(hash_sum_, bytes_, reads_, failed_, unread_values_, reader_);
+  std::optional<bitcask::RecordLocation> last_unreadable_value_;
+  SNOWFLK_STATE(hash_sum_, bytes_, reads_, failed_, unread_values_, reader_,
+                SNOWFLK_NOT_STATE(last_unreadable_value_));
 };
 
 }  // namespace snowflk::node
