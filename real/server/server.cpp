@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/node/api/advice.hpp"
+#include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
