@@ -1,6 +1,7 @@
 #include "sim/search/scenario_export.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -25,6 +26,22 @@ void select_by_position(scenario::MessageArgs& message,
   message.frame = 0;
   message.newest = picked_messages.place != 1 && picked_messages.place == picked_messages.of;
   message.number = message.newest ? 1 : picked_messages.place;
+}
+
+bool gives_up_removed_request(std::span<const Step> script, const Step& step) {
+  const auto sends_request = [&](const Step& other) {
+    const auto* request = other.args_if<scenario::RequestArgs>();
+    return request != nullptr && other.verb != Verb::give_up &&
+           request->name == step.args<scenario::RequestArgs>().name;
+  };
+  return step.verb == Verb::give_up && std::ranges::none_of(script, sends_request);
+}
+
+/// A `give_up` step in a file cannot refer to a request that was removed, so keep only its wait.
+void replace_give_up_with_wait(Step& step) {
+  if (step.verb != Verb::give_up) return;
+  step.set_verb(Verb::run);
+  step.args<scenario::IntervalArgs>().interval = std::exchange(step.after, {});
 }
 
 /// The leaders at the end of a run.
@@ -84,11 +101,10 @@ RecordedRun to_scenario_file_steps(const RecordedRun& recording, SearchContext& 
   for (const scenario::PickedMessage& picked_messages : result.picked_messages) {
     select_by_position(script[picked_messages.step].args<scenario::MessageArgs>(), picked_messages);
   }
-  // A `give_up` step cannot refer to a request that was removed, so keep only its wait.
-  for (const std::size_t at : result.skipped_step_indexes) {
-    if (script[at].verb != Verb::give_up) continue;
-    script[at].set_verb(Verb::run);
-    script[at].args<scenario::IntervalArgs>().interval = std::exchange(script[at].after, {});
+  for (const std::size_t at : result.skipped_step_indexes) replace_give_up_with_wait(script[at]);
+  // A run that fails while its last step waits neither executes that step nor skips it.
+  if (!script.empty() && gives_up_removed_request(script, script.back())) {
+    replace_give_up_with_wait(script.back());
   }
   return exported;
 }

@@ -10,6 +10,7 @@
 #include "sim/search/shrink/shrink.hpp"
 #include "sim/search/shrink/smaller_world.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/scenario/scenario_of.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -234,6 +235,21 @@ TEST_CASE("a request to stop ends a search within a run, and nothing is adopted 
   CHECK(run_candidate(failed.recording, effort).failure.none());
   CHECK(to_scenario_file_steps(failed.recording, effort).scenario.script.size() ==
         failed.recording.scenario.script.size());
+}
+
+TEST_CASE("a run that fails while it waits to give up a removed request can be saved") {
+  // The wiped nodes vote again in term 1, during the last step's wait.
+  const auto scenario = scenario::scenario_of(R"("recorded": true, "heal": false, "script": [
+    {"propose": ["GET", "x"], "as": "read"}, {"after": "2s", "crash": "all"},
+    {"wipe": 1}, {"wipe": 2}, {"wipe": 3}, {"restart": "all", "bootstrap": true},
+    {"after": "5s", "give_up": "read"}])");
+  const RecordedRun recording =
+      without_steps({.scenario = scenario, .options = scenario::run_options(scenario, 1)}, 0, 1);
+  const Failure failure = run_candidate(recording).failure;
+  REQUIRE(failure.property == "vote_once");
+  const auto read = scenario::parse(text_of(recording, failure));
+  if (!read) FAIL(scenario::describe("the saved scenario", read.error()));
+  CHECK(run_candidate(*read, read->seed).failure.is_same_failure(failure));
 }
 
 TEST_CASE("a shrunk recording written as a file fails in the same way") {
