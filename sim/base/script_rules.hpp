@@ -52,6 +52,12 @@ class ScriptRules : public Polymorphic {
                                                                  NodeId /*node*/) const {
     return {};
   }
+  /// Returns why a `propose` step would leave the fault model, as a literal, or empty if it would
+  /// not.
+  [[nodiscard]] virtual std::string_view why_outside_fault_model(
+      const scenario::RunState& /*run*/, const scenario::Step& /*step*/) const {
+    return {};
+  }
   /// False if the simulator cannot tell whether `campaign` fires an election timer.
   [[nodiscard]] virtual bool reports_election_timeouts() const { return true; }
   // The next two functions return false if the run has violated a property.

@@ -40,6 +40,9 @@ bool do_propose(RunState& run, const Step& step) {
       !reason.empty()) {
     return run.mistake(step, reason);
   }
+  if (const auto reason = run.world.system().why_outside_fault_model(run, step); !reason.empty()) {
+    run.leave_fault_model(reason);
+  }
   std::optional<OperationId>& last = run.last_operation_by_client[request.client];
   const OperationId operation = run.controls().propose(to, words, kScriptTimeout, last);
   if (request.client != 0) last = operation;

@@ -153,6 +153,12 @@ class FullSystem final : public System {
         is_recorded && adds_wrong_directory(run.world, step.args<scenario::RequestArgs>().words());
     return has_wrong_directory ? "the joining node has a different directory id" : "";
   }
+  [[nodiscard]] std::string_view why_outside_fault_model(
+      const scenario::RunState& run, const scenario::Step& step) const override {
+    return adds_unstored_directory(run.world, step.args<scenario::RequestArgs>().words())
+               ? "a node was added before it had stored its directory id"
+               : "";
+  }
 };
 
 }  // namespace

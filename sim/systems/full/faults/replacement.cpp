@@ -3,11 +3,33 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <vector>
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// For each `add` clause of a RAFT.CHANGE, its node, or NodeId{} if no node has that number and
+/// directory id.
+std::vector<NodeId> added_nodes(const World& world, std::span<const std::string_view> words) {
+  std::vector<NodeId> added;
+  if (words.front() != "RAFT.CHANGE") return added;
+  for (std::size_t at = 1; at + 2 < words.size(); ++at) {
+    if (words[at] != "add") continue;
+    added.emplace_back();
+    for (const NodeId node : world.nodes()) {
+      if (words[at + 1] == std::to_string(node.value) &&
+          words[at + 2] == std::to_string(directory_of(world, node))) {
+        added.back() = node;
+      }
+    }
+  }
+  return added;
+}
+
+}  // namespace
 
 bool waits_for_replacement(const World& world, NodeId node) {
   const Host& host = world.host(node);
@@ -56,17 +78,13 @@ void append_member_change_clause(const World& world, std::string_view verb, Node
 }
 
 bool adds_wrong_directory(const World& world, std::span<const std::string_view> words) {
-  if (words.front() != "RAFT.CHANGE") return false;
-  for (std::size_t at = 1; at + 2 < words.size(); ++at) {
-    const auto matches_node_and_directory = [&](NodeId node) {
-      return words[at + 1] == std::to_string(node.value) &&
-             words[at + 2] == std::to_string(directory_of(world, node));
-    };
-    if (words[at] == "add" && std::ranges::none_of(world.nodes(), matches_node_and_directory)) {
-      return true;
-    }
-  }
-  return false;
+  return std::ranges::any_of(added_nodes(world, words), &NodeId::nobody);
+}
+
+bool adds_unstored_directory(const World& world, std::span<const std::string_view> words) {
+  return std::ranges::any_of(added_nodes(world, words), [&](NodeId node) {
+    return !node.nobody() && !full_node(world, node).directories().has_stored_id();
+  });
 }
 
 }  // namespace snowflk::sim

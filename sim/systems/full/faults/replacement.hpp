@@ -27,4 +27,8 @@ void append_member_change_clause(const World& world, std::string_view verb, Node
 /// Returns true if `words` is a RAFT.CHANGE that adds a node with the wrong directory id.
 bool adds_wrong_directory(const World& world, std::span<const std::string_view> words);
 
+/// Returns true if `words` is a RAFT.CHANGE that adds a node whose directory id is only in memory.
+/// A crash would give that node another id, which the cluster would then reject.
+bool adds_unstored_directory(const World& world, std::span<const std::string_view> words);
+
 }  // namespace snowflk::sim

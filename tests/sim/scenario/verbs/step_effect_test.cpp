@@ -125,6 +125,24 @@ TEST_CASE("a recorded schedule adds no node with a wrong directory") {
   CHECK(after_a_write(head + R"("recorded": true, )", step).empty());
 }
 
+TEST_CASE("adding a node before it has stored its directory id is outside the fault model") {
+  const auto add_and_crash = [](const std::string& first_steps) {
+    const std::string head = R"("nodes": 2, "recorded": true,
+      "by_hand": ["timers", "messages", "disks"],
+      "node": {"release": "0.3", "records_log_end": true, "founders": 1}, "script": [)";
+    const std::string last_steps =
+        R"(, {"propose": ["RAFT.CHANGE", "add", "2", "19944976631609123", "n2:2"]}, {"crash": 2}])";
+    return run(scenario_of(head + first_steps + last_steps), 155, nullptr);
+  };
+  const RunResult stored = add_and_crash(R"({"release_disk": 1}, {"release_disk": 2})");
+  CHECK(stored.skipped_step_indexes.empty());
+  CHECK(!stored.violation);
+  CHECK(!stored.is_outside_fault_model);
+  const RunResult unstored = add_and_crash(R"({"release_disk": 1})");
+  CHECK(unstored.violation.value_or(Violation{}).property == "convergence");
+  CHECK(unstored.is_outside_fault_model);
+}
+
 TEST_CASE("a command argument can hold arbitrary bytes") {
   CHECK(after_a_write(kNewForm, R"({"propose": ["SET", "y", {"hex": "00ff"}]},
     {"propose": ["GET", "y"], "as": "r"}, {"expect": {"reply": {"r": {"hex": "00ff"}}}})")
