@@ -1,6 +1,6 @@
 # snowflk: the replicated store (core), its two drivers (sim, real), its command (tools), its tests.
 cmake_minimum_required(VERSION 3.25)
-project(snowflk VERSION 0.4.0 LANGUAGES CXX)
+project(snowflk VERSION 0.5.0 LANGUAGES CXX)
 
 set(SNOWFLK_SANITIZE "" CACHE STRING "Sanitizers to build with, as in -fsanitize=")
 option(SNOWFLK_FUZZ "Build the fuzzer; needs clang, and fuzzer-no-link in SNOWFLK_SANITIZE" OFF)

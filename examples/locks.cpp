@@ -5,12 +5,13 @@
 
 struct Lock {
   static constexpr std::string_view help = "Takes or renews a lock. Returns who has it then.";
-  static constexpr bool begins_span = true;
   std::string name, owner;
   std::chrono::duration<std::uint32_t> lease{};  // seconds
 };
 struct Unlock {
   static constexpr std::string_view help = "Gives a lock back. Returns whether the owner had it.";
+  static constexpr bool begins_span =
+      false;  // It starts no lease, so clock skew need not delay it.
   std::string name, owner;
 };
 

@@ -37,8 +37,9 @@ bool needs_damaged_value(const CommandContext& call) {
 /// or sets a TTL.
 void classify_part(const CommandView& part, machine::CommandInfo& info) {
   if (!is_read_only(part) && !part.spec().has(kFreesSpace)) info.frees_space = false;
-  if (!part.has(kRelativeExpiry)) return;
   if (part.op() == Op::ttl) info.needs_time = info.access == machine::Access::read;
+  if (part.has(kAbsoluteExpiry)) info.uses_unix_time = true;
+  if (!part.has(kRelativeExpiry)) return;
   const i64 ttl_ms = is_read_only(part) ? 0 : part.operand();
   if (ttl_ms > 0 && (info.shortest_ttl_ms == 0 || ttl_ms < info.shortest_ttl_ms)) {
     info.shortest_ttl_ms = ttl_ms;

@@ -16,6 +16,7 @@ struct CommandContext {
 
   [[nodiscard]] Bytes key() const { return command.first().key; }
   [[nodiscard]] WallTime time() const { return state.records().expiries().time(); }
+  [[nodiscard]] i64 clock_lead_ms() const { return state.records().expiries().clock_lead_ms(); }
   void fail(std::string_view error) const { reply.error(machine::ErrorKind::command, error); }
   void reply_bulk_or_nil(const std::optional<Bytes>& value) const {
     value ? reply.bulk(*value) : reply.nil();

@@ -5,10 +5,14 @@
 namespace snowflk::kv {
 namespace {
 
+/// The log time from which the command counts: now for a TTL, and 1970 for a Unix time.
+i64 origin_ms(const CommandContext& call) {
+  return call.command.has(kRelativeExpiry) ? call.time().value : call.clock_lead_ms();
+}
+
 WallTime requested_expiry(const CommandContext& call) {
   WallTime expiry{call.command.operand()};
-  if (!call.command.has(kRelativeExpiry)) return expiry;
-  const bool overflows = __builtin_add_overflow(expiry.value, call.time().value, &expiry.value);
+  const bool overflows = __builtin_add_overflow(expiry.value, origin_ms(call), &expiry.value);
   return overflows ? bitcask::kMaxExpiry : expiry;
 }
 
@@ -56,7 +60,7 @@ void run_getex(const CommandContext& call) {
 void run_ttl(const CommandContext& call) {
   const WallTime expiry = call.keys.expiry_time_of(call.key());
   if (expiry == kNoExpiry) return call.reply.integer(call.keys.has(call.key()) ? -1 : -2);
-  const i64 ms = expiry.value - (call.command.has(kRelativeExpiry) ? call.time().value : 0);
+  const i64 ms = expiry.value - origin_ms(call);
   call.reply.integer(call.command.has(kInSeconds) ? ms / 1000 + ms % 1000 / 500 : ms);
 }
 

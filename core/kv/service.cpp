@@ -62,7 +62,7 @@ EncodeResult encode_member_changes(Words words, std::vector<std::byte>& out) {
     }
     trace::encode(*change, changes);
   }
-  trace::encode(NodeCommand{.op = NodeOp::change_members, .changes = changes}, out);
+  trace::encode(NodeCommand{.op = NodeOp::change_members, .body = changes}, out);
   return {};
 }
 

@@ -19,6 +19,16 @@ constexpr ErrorKind error_kind_from_text(std::string_view error) {
   return has_prefix("TIMEOUT") ? ErrorKind::unknown : ErrorKind::command;
 }
 
+/// Whether `error` starts like one of the server's own errors (docs/run/SERVER.md).
+constexpr bool has_server_prefix(std::string_view error) {
+  constexpr auto kFinalPrefixes =
+      std::to_array<std::string_view>({"ERR", "EXECABORT", "NOPROTO", "NOAUTH", "WRONGPASS",
+                                       "NOPERM", "DENIED", "NOSESSION", "OUTDATED"});
+  return error_kind_from_text(error) != ErrorKind::command ||
+         std::ranges::any_of(kFinalPrefixes,
+                             [&](std::string_view code) { return error.starts_with(code); });
+}
+
 /// The errors that a node returns when it cannot execute a request.
 enum class NodeError : u8 {
   no_leader,

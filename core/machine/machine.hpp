@@ -38,6 +38,7 @@ struct EntryMetadata {
   LogIndex index;
   Term term;
   WallTime time;
+  u16 protocol_version = 0;  // the version that is active at this entry
 };
 
 /// The location of an entry's payload in the local log. Record offsets are relative to it.
@@ -148,6 +149,8 @@ class Change : public Query {
 
   /// The timestamp that the leader gave the entry. It is the only clock that all replicas share.
   [[nodiscard]] WallTime time() const { return entry_metadata_.time; }
+  /// The protocol version that is active at the entry. A changed rule starts at a version.
+  [[nodiscard]] u16 protocol_version() const { return entry_metadata_.protocol_version; }
 
   /// Sets `key` to `value` by pointing the keydir at a record within the log entry. The record has
   /// `length` bytes, at `offset` in the payload.
@@ -197,9 +200,10 @@ struct CommandInfo {
   // The key whose current value a write reads. Points into the command.
   std::optional<Bytes> needs = std::nullopt;
   std::optional<NodeCommand> node_command = std::nullopt;  // set only by `Replica::classify()`
-  u32 type_version = 1;     // minimum version of the user-defined state machine
-  bool needs_time = false;  // a read whose reply depends on the current time, such as TTL
-  i64 shortest_ttl_ms = 0;  // the shortest relative TTL that the command sets, or 0
+  u32 type_version = 1;         // minimum version of the user-defined state machine
+  bool needs_time = false;      // a read whose reply depends on the current time, such as TTL
+  bool uses_unix_time = false;  // sets or returns an absolute expiry time
+  i64 shortest_ttl_ms = 0;      // the shortest relative TTL that the command sets, or 0
 };
 
 /// The result of an attempt to execute a command.

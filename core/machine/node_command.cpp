@@ -22,13 +22,29 @@ std::optional<TypeSwitch> TypeSwitch::of(const NodeCommand& command) {
                     .starts_from_empty_state = command.op == NodeOp::begin_type};
 }
 
+std::vector<std::byte> RestoredValue::encoded() const {
+  std::vector<std::byte> body;
+  std::vector<std::byte> command;
+  trace::encode(*this, body);
+  trace::encode(NodeCommand{.op = NodeOp::restore_value, .body = body}, command);
+  return command;
+}
+
+std::optional<RestoredValue> RestoredValue::of(const NodeCommand& command) {
+  if (command.op != NodeOp::restore_value) return std::nullopt;
+  Bytes rest = command.body;
+  const auto restored = trace::decode<RestoredValue>(rest);
+  if (!restored || !rest.empty() || restored->key.size() > kKeyBytesMax) return std::nullopt;
+  return *restored;
+}
+
 std::optional<NodeCommand> decode_node_command(Bytes command) {
   if (command.empty() || command.front() != std::byte{kNodeCommandVersion}) return std::nullopt;
   const auto decoded = trace::decode<NodeCommand>(command);
   if (!decoded || !command.empty()) return std::nullopt;
   const bool is_valid = decoded->op == NodeOp::change_members
-                            ? decode_changes(decoded->changes).has_value()
-                            : decoded->changes.empty();
+                            ? decode_changes(decoded->body).has_value()
+                            : decoded->body.empty() || RestoredValue::of(*decoded).has_value();
   return is_valid ? std::optional{*decoded} : std::nullopt;
 }
 

@@ -1,15 +1,18 @@
 // Commands that the node handles for any state machine: membership changes, leadership transfer,
-// client sessions and type upgrades. Added in protocol version 5.
+// client sessions and type upgrades. Added in protocol version 5, and ops 6 and 7 in version 7.
 //
 // To run in a session, a state machine command gets the top bit of its first byte set and a
 // `SessionTag` appended. This leaves its record offsets unchanged.
 //
-//   command = 3 u8 | op u8 | subject u64 | bounds | changes bytes
+//   command = 3 u8 | op u8 | subject u64 | bounds | body bytes
 //   op      = 0 change_members | 1 transfer | 2 open_session | 3 close_session | 4 switch_type
 //           | 5 begin_type: starts from an empty state, if the leader lacks type version 1
-//   subject = the next leader (0: any), the session to close, or the version of the type
+//           | 6 restore_value | 7 set_clock_lead
+//   subject = the next leader (0: any), the session to close, the version of the type, or the lead
+//             of log time over the wall clocks in ms
 //   bounds  = sessions u64 | bytes u64 | idle_ms u64     for open_session; filled in by the leader
-//   changes = change[1 to 64]                            only for change_members
+//   body    = change[1 to 64]                            for change_members
+//           | key bytes | exists bool | expiry i64 | value bytes      for restore_value
 //   change  = verb u8 | member u32 | directory u64 | address bytes
 //   verb    = 0 add | 1 promote | 2 remove | 3 address
 //
@@ -26,6 +29,7 @@
 namespace snowflk::machine {
 
 inline constexpr u16 kNodeCommandsMinVersion = 5;
+inline constexpr u16 kClockLeadMinVersion = 7;
 /// The first byte of a node command. State machine commands use lower values.
 inline constexpr u8 kNodeCommandVersion = 3;
 inline constexpr u8 kSessionFlag = 0x80;
@@ -44,17 +48,17 @@ struct SessionBounds {
   SNOWFLK_FIELDS(SessionBounds, sessions, bytes, idle_ms);
 };
 
-SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session, switch_type,
-             begin_type);
+SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session, switch_type, begin_type,
+             restore_value, set_clock_lead);
 
 struct NodeCommand {
   static constexpr std::string_view kName = "node_command";
   u8 version = kNodeCommandVersion;
   NodeOp op = NodeOp::change_members;
-  u64 subject = 0;         // session to close, type version, or transfer target (0: any)
+  u64 subject = 0;         // session to close, type version, clock lead or transfer target
   SessionBounds bounds{};  // for `open_session`; filled in by the leader
-  Bytes changes{};         // for `change_members`: a sequence of encoded `MemberChange`
-  SNOWFLK_FIELDS(NodeCommand, version, op, subject, bounds, changes);
+  Bytes body{};            // a sequence of encoded `MemberChange`, or a `RestoredValue`
+  SNOWFLK_FIELDS(NodeCommand, version, op, subject, bounds, body);
 };
 /// A log entry that switches the cluster to another version of its user-defined type.
 struct TypeSwitch {
@@ -65,6 +69,19 @@ struct TypeSwitch {
   [[nodiscard]] std::vector<std::byte> encoded() const;
   /// Returns nullopt if `command` is not a type switch.
   static std::optional<TypeSwitch> of(const NodeCommand& command);
+};
+/// A log entry that repeats the state of a key, for the replicas that have lost it to corruption.
+struct RestoredValue {
+  static constexpr std::string_view kName = "restored_value";
+  Bytes key{};
+  bool exists = false;
+  WallTime expiry{};
+  Bytes value{};
+  SNOWFLK_FIELDS(RestoredValue, key, exists, expiry, value);
+
+  [[nodiscard]] std::vector<std::byte> encoded() const;
+  /// Returns nullopt if `command` restores no value. The result borrows the bytes.
+  static std::optional<RestoredValue> of(const NodeCommand& command);
 };
 /// Returns nullopt if `command` is not a valid node command. The result borrows the bytes.
 std::optional<NodeCommand> decode_node_command(Bytes command);

@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
+#include "core/wire/limits.hpp"
 
 namespace snowflk::machine {
 namespace {
@@ -31,6 +32,13 @@ void escape_session_error_prefix(ReplyWriter& reply, std::size_t start_offset) {
   reply.error(ErrorKind::command, escaped);
 }
 
+/// This is no write by a client, so it does not conflict with a WATCH.
+void restore_value(const RestoredValue& restored, Change& change) {
+  if (!restored.exists) return static_cast<void>(change.erase(restored.key));
+  change.put_computed(restored.key, restored.value);
+  change.set_expiry_time(restored.key, restored.expiry);
+}
+
 }  // namespace
 
 CommandInfo Replica::classify(Bytes command, u16 version) const {
@@ -50,21 +58,8 @@ CommandInfo Replica::classify(Bytes command, u16 version) const {
 
 ApplyStatus Replica::run(const EntryMetadata& head, Bytes command, u16 version, Change& change) {
   if (version >= kNodeCommandsMinVersion) {
-    const auto node_request = decode_node_command(command);
-    if (node_request && node_request->op == NodeOp::open_session) {
-      change.reply.integer(
-          static_cast<i64>(sessions_.open(node_request->bounds, head.index, head.time)));
-      return ApplyStatus::done;
-    }
-    if (node_request && node_request->op == NodeOp::close_session) {
-      change.reply.integer(sessions_.close(node_request->subject, head.time) ? 1 : 0);
-      return ApplyStatus::done;
-    }
-    if (const auto wanted = node_request ? TypeSwitch::of(*node_request) : std::nullopt) {
-      const LoadResult switch_result = machine_->switch_type(*wanted, head);
-      switch_result ? change.reply.ok()
-                    : change.reply.error(ErrorKind::command, switch_result.error());
-      return switch_result ? ApplyStatus::done : ApplyStatus::fatal;
+    if (const auto node_request = decode_node_command(command)) {
+      return run_node_command(head, *node_request, change);
     }
     if (const auto call = decode_session_call(command)) {
       return run_in_session(head, *call, version, change);
@@ -72,6 +67,28 @@ ApplyStatus Replica::run(const EntryMetadata& head, Bytes command, u16 version, 
   }
   return has_session_bit(command) ? ApplyStatus::malformed
                                   : machine_->apply(command, version, change);
+}
+
+ApplyStatus Replica::run_node_command(const EntryMetadata& head, const NodeCommand& node_request,
+                                      Change& change) {
+  if (node_request.op == NodeOp::open_session) {
+    change.reply.integer(
+        static_cast<i64>(sessions_.open(node_request.bounds, head.index, head.time)));
+  } else if (node_request.op == NodeOp::close_session) {
+    change.reply.integer(sessions_.close(node_request.subject, head.time) ? 1 : 0);
+  } else if (node_request.op == NodeOp::set_clock_lead) {
+    records_.set_clock_lead_ms(static_cast<i64>(std::min(node_request.subject, wire::kCountMax)));
+  } else if (const auto restored = RestoredValue::of(node_request)) {
+    restore_value(*restored, change);
+  } else if (const auto wanted = TypeSwitch::of(node_request)) {
+    const LoadResult switch_result = machine_->switch_type(*wanted, head);
+    switch_result ? change.reply.ok()
+                  : change.reply.error(ErrorKind::command, switch_result.error());
+    return switch_result ? ApplyStatus::done : ApplyStatus::fatal;
+  } else {
+    return ApplyStatus::malformed;  // The other ops never become command entries.
+  }
+  return ApplyStatus::done;
 }
 
 // Thesis §6.3: "If it receives a command whose serial number has already been executed, it responds

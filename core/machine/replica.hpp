@@ -78,6 +78,8 @@ class Replica {
 
  private:
   ApplyStatus run(const EntryMetadata& head, Bytes command, u16 version, Change& change);
+  ApplyStatus run_node_command(const EntryMetadata& head, const NodeCommand& node_request,
+                               Change& change);
   ApplyStatus run_in_session(const EntryMetadata& head, const SessionCall& call, u16 version,
                              Change& change);
   void extend_digest(const EntryMetadata& head, Bytes payload, Bytes reply);

@@ -103,11 +103,15 @@ bool decode_next_value(Bytes& rest, ReplyValue& value) {
 }
 
 /// Prefixes "ERR " to an error from a user-defined type that looks like a retryable error.
-/// Otherwise clients would resend a command that was already executed.
+/// Otherwise clients would resend a command that was already executed. For the same reason, a write
+/// that met a corrupt value must not report "ERR".
 void write_error(const ReplyValue& value, std::vector<std::byte>& out) {
   const std::string_view text = as_text(value.bytes);
   if (value.error == ErrorKind::command && error_kind_from_text(text) != ErrorKind::command) {
     return wire::append_error(out, std::string{"ERR "}.append(text));
+  }
+  if (value.error == ErrorKind::unknown && text.starts_with("ERR ")) {
+    return wire::append_error(out, std::string{"FAILED"}.append(text.substr(text.find(' '))));
   }
   wire::append_error(out, text);
 }

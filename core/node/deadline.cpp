@@ -26,7 +26,8 @@ Instant Parts::deadline(const Context& context) const {
     case Phase::running: break;
   }
   if (has_work_while_running(context)) return kImmediately;
-  return std::min({stop_deadline_, successor_wait_deadline_, raft_->deadline(), store_.deadline(),
+  return std::min({stop_deadline_, successor_wait_deadline_, final_commit_deadline_,
+                   value_restorer_.deadline(), raft_->deadline(), store_.deadline(),
                    requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
                    installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),
                    disk_.deadline(needs_reserve()), reaper_.deadline(context.records())});
@@ -112,6 +113,8 @@ Compactor::NodeStatus Parts::compactor_status(const Context& context) const {
   return {.disk_space = disk_space,
           .retain_log_after = catch_up_.retain_log_after(context, disk_space),
           .rebuild_needs_snapshot = catch_up_.rebuild_needs_snapshot(context),
+          .is_final_snapshot_due = takes_final_snapshot_ && final_commit_deadline_ == kNever &&
+                                   applier_.applied() == raft_->commit_index(),
           .last_timestamp = replicator_.clock().applied_timestamp(context),
           .files = listing_.files()};
 }

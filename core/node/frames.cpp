@@ -91,7 +91,11 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
         requests_.on_leader_contact();
+        const bool outruns_final_snapshot =
+            takes_final_snapshot_ &&
+            view.message.prev_log_index + view.size() > store_.last_index();
         const bool has_capacity =
+            !outruns_final_snapshot &&
             disk_.accepts_entries(context, view.message.entry_count, view.payloads().size());
         replicator_.on_append_entries(context.now, *raft_, membership_, from, view, has_capacity);
         handle_raft_output(context, &view);
@@ -111,6 +115,8 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         handle_raft_output(context);
       },
       [&](const wire::Repair& request) { on_repair_request(context, from, request); },
+      [&](const wire::ValueRequest& request) { value_source_.on_request(from, request); },
+      [&](const wire::ValueReply& reply) { on_value_reply(context, from, reply); },
       [&](const wire::Rebuild& request) {
         repairer_.on_damaged_peer(context, from);
         if (catch_up_.on_rebuild_request(context, membership_, from, request)) {
@@ -183,6 +189,13 @@ void Parts::on_message_while_damaged(const Context& context, NodeId from, const 
 void Parts::on_repair_request(const Context& context, NodeId from, const wire::Repair& request) {
   compactor_.retain_log_for_repairs(context);
   repairer_.on_request(context, from, request);
+}
+
+void Parts::on_value_reply(const Context& context, NodeId from, const wire::ValueReply& reply) {
+  const auto command = value_restorer_.on_reply(context, from, reply);
+  if (!command || stopping_) return;
+  // If the log cannot accept the entry now, the next pass tries again.
+  requests_.propose_own_entry(request_dependencies(context), raft::EntryKind::command, *command);
 }
 
 void Parts::on_follower_behind(const Context& context, NodeId from,

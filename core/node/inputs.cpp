@@ -189,6 +189,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (!read.was_handled()) read = catch_up_.on_read(context, input);
   if (!read.was_handled()) read = auditor_.on_read(context, input);
   if (!read.was_handled()) read = installer_.on_read(context, input);
+  if (!read.was_handled()) read = value_source_.on_read(context, input);
   if (!read.was_handled()) read = repairer_.on_read(context, input);
   if (read.status != bitcask::ReadStatus::corruption) return;
   if (read.corrupt_record) on_corrupt_value(context, *read.corrupt_record);
@@ -225,6 +226,7 @@ void Parts::on_corrupt_value(const Context& context, const bitcask::RecordLocati
     return store_.enter_corrupt_state(location, context.out());
   }
   store_.report_corrupt_record(location, context.out());
+  value_restorer_.on_corrupt_value(location);
   // Have the corrupt segment compacted out of the log soon, or the next recovery would reject the
   // log. Skip this on a full disk, where a new segment may not fit.
   if (!disk_.is_full()) store_.retire_segment(location.segment);

@@ -17,6 +17,7 @@
 #include "core/node/audit/auditor.hpp"
 #include "core/node/membership/logged_configurations.hpp"
 #include "core/node/repair/repairer.hpp"
+#include "core/node/repair/value_restorer.hpp"
 #include "core/node/requests/requests.hpp"
 #include "core/node/snapshot/catch_up.hpp"
 #include "core/node/snapshot/compactor.hpp"
@@ -57,6 +58,7 @@ class Parts {
   void on_message(const Context& context, NodeId from, const wire::Body& body);
   void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
   void on_repair_request(const Context& context, NodeId from, const wire::Repair& request);
+  void on_value_reply(const Context& context, NodeId from, const wire::ValueReply& reply);
   void on_follower_behind(const Context& context, NodeId from, const wire::FollowerBehind& notice);
 
   // poll.cpp: polls the components after each input.
@@ -65,6 +67,7 @@ class Parts {
   void probe_followers_while_suspect(const Context& context);
   void check_transfer_target(const Context& context);
   void resign_leadership(const Context& context, raft::StepDownReason why, bool waits);
+  void withdraw_outvoted_leader(const Context& context);
   void apply_committed(const Context& context);
   void compact(const Context& context);
   void poll_storage(const Context& context);
@@ -99,6 +102,7 @@ class Parts {
   void discard_directory_id(const Context& context, NodeId told_by);
   void leave_raft(const Context& context);
   void poll_shutdown(const Context& context);
+  [[nodiscard]] bool awaits_final_snapshot(const Context& context);
   [[nodiscard]] bool can_halt_immediately() const;
   void fail_requests_and_halt(const Context& context);
   void halt(const Context& context, HaltKind kind, std::string_view reason);
@@ -112,8 +116,15 @@ class Parts {
     handle_raft_output(context);
   }
   Requests::Dependencies request_dependencies(const Context& context) {
-    return {context, raft_,        replicator_, membership_,
-            disk_,   incarnation_, stopping_,   refusing_reason_};
+    return {context,
+            raft_,
+            replicator_,
+            membership_,
+            disk_,
+            incarnation_,
+            stopping_,
+            refusing_reason_,
+            value_restorer_.pauses_writes()};
   }
   [[nodiscard]] bool is_repairing() const {
     return phase_ == Phase::refusing && repairer_.can_repair(options_, membership_, store_);
@@ -139,6 +150,10 @@ class Parts {
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant successor_wait_deadline_ = kNever;
+  // The node is stopping, accepts no more entries, and saves its state. Until the deadline, it
+  // waits to learn which of its entries are committed.
+  bool takes_final_snapshot_ = false;
+  Instant final_commit_deadline_ = kNever;
   Term last_transfer_term_;  // last term in which the node tried an automatic leadership transfer
   Prng random_;
   Incarnation incarnation_;
@@ -161,11 +176,14 @@ class Parts {
   Installer installer_;
   Requests requests_;
   Repairer repairer_;
+  ValueRestorer value_restorer_;
+  ValueSource value_source_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopen_pending_, stopping_,
                 draining_proposals_, refusing_reason_, stop_deadline_, successor_wait_deadline_,
-                last_transfer_term_, random_, incarnation_, listing_, store_, restore_,
-                logged_configurations_, raft_, applier_, reaper_, outbox_, membership_, disk_,
-                replicator_, auditor_, compactor_, catch_up_, installer_, requests_, repairer_);
+                takes_final_snapshot_, final_commit_deadline_, last_transfer_term_, random_,
+                incarnation_, listing_, store_, restore_, logged_configurations_, raft_, applier_,
+                reaper_, outbox_, membership_, disk_, replicator_, auditor_, compactor_, catch_up_,
+                installer_, requests_, repairer_, value_restorer_, value_source_);
 };
 
 }  // namespace snowflk::node

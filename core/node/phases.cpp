@@ -69,6 +69,8 @@ void Parts::cancel_background_work() {
   catch_up_.cancel();
   installer_.cancel(options_);
   repairer_.cancel();
+  value_restorer_ = {};
+  value_source_ = {};
 }
 
 /// Must be called whenever the store's state or the directory ids may have changed.
@@ -233,11 +235,31 @@ void Parts::poll_shutdown(const Context& context) {
     successor_wait_deadline_ = kNever;
   }
   if (successor_wait_deadline_ != kNever) return;
+  if (requests_.in_flight() == 0 && now < stop_deadline_ && awaits_final_snapshot(context)) return;
   if (requests_.in_flight() == 0) store_.close();
   if (!store_.log_end().has_no_pending_io() && now < stop_deadline_) return;
   const bool has_pending = requests_.in_flight() > 0 || store_.durable_ticket() < store_.ticket();
   if (has_pending && now < stop_deadline_) return;
   fail_requests_and_halt(context);
+}
+
+/// A user's type ends with a snapshot of all committed entries. The next start may run a build with
+/// another apply(), and replaying those entries would then change acknowledged results.
+bool Parts::awaits_final_snapshot(const Context& context) {
+  if (context.replica.machine().typed() == nullptr || options_.compacts_on_request ||
+      !membership_.can_compact(options_, *raft_)) {
+    return false;
+  }
+  if (!std::exchange(takes_final_snapshot_, true)) {
+    final_commit_deadline_ = context.now + options_.election_timeout_min;
+  }
+  const LogIndex applied = applier_.applied();
+  const bool hears_leader = context.is_leader() || context.peers().epoch(raft_->leader()) != 0;
+  if (context.now >= final_commit_deadline_ || applied == store_.last_index() || !hears_leader) {
+    final_commit_deadline_ = kNever;
+  }
+  return final_commit_deadline_ != kNever || applied < raft_->commit_index() ||
+         store_.snapshot() < applied || compactor_.is_snapshotting();
 }
 
 /// A stopping node that has dropped out of Raft has nothing to drain and can halt immediately.
@@ -250,7 +272,11 @@ void Parts::fail_requests_and_halt(const Context& context) {
   SNOWFLK_ASSERT(stopping_);
   const u64 failed_request_count = requests_.in_flight();
   requests_.expire(request_dependencies(context), kNever);
-  halt(context, HaltKind::stopped, "shutdown requested");
+  const bool lacks_snapshot = takes_final_snapshot_ && store_.snapshot() < applier_.applied();
+  halt(context, HaltKind::stopped,
+       lacks_snapshot ? "shutdown requested. The last snapshot did not finish, so the next start "
+                        "replays commands: do not change apply() before it"
+                      : "shutdown requested");
   context.effects.halt.back().failed_request_count = failed_request_count;
 }
 

@@ -15,6 +15,15 @@ void activate_version_if_due(const Requests::Dependencies& deps, Requests& reque
   }
 }
 
+void report_node_command(const Context& context, const AppliedEntry& entry) {
+  if (entry.node_op == machine::NodeOp::restore_value) {
+    context.emit(ValueRestored{.index = entry.index});
+  } else if (entry.node_op == machine::NodeOp::set_clock_lead) {
+    context.emit(ClockLeadRecorded{.index = entry.index,
+                                   .lead_ms = context.records().expiries().clock_lead_ms()});
+  }
+}
+
 }  // namespace
 
 /// `was_running` is true if the node was running before this input. A node that has only just
@@ -46,6 +55,7 @@ void Parts::poll_components(const Context& context, bool was_running) {
     if (phase_ == Phase::stopped) return;
     requests_.make_progress(deps);
   } while (replicator_.has_durable_message(store_));
+  value_source_.make_progress(context, auditor_.comparison().is_state_suspect());
   reaper_.make_progress(context.now, context.records(), options_.bounds);
   poll_storage(context);
   if (phase_ != Phase::running) return;
@@ -58,7 +68,11 @@ void Parts::poll_components(const Context& context, bool was_running) {
         std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     resign_leadership(context, raft::StepDownReason::stopping, true);
   }
+  value_restorer_.make_progress(context, membership_, !stopping_ && !disk_.is_full());
   auditor_.make_progress(context, membership_);
+  if (context.is_leader() && membership_.directories().state_has_diverged()) {
+    return withdraw_outvoted_leader(context);
+  }
   if (stopping_ && was_running) poll_shutdown(context);
 }
 
@@ -109,6 +123,16 @@ void Parts::resign_leadership(const Context& context, raft::StepDownReason why, 
   step_down(context, why);
 }
 
+/// A leader whose state differs from the majority's must not answer another request. It cannot wait
+/// for a successor to catch up, so unless one has, the others elect a leader after their timeout.
+void Parts::withdraw_outvoted_leader(const Context& context) {
+  const NodeId next = membership_.successor(context, auditor_.comparison().result().differing);
+  if (!next.nobody()) raft_->transfer(context.now, next, replicator_.raft_output());
+  handle_raft_output(context);
+  update_phase(context);
+  if (can_halt_immediately()) fail_requests_and_halt(context);
+}
+
 /// Handles an unreachable transfer target. A leader that has to resign picks another target;
 /// otherwise the transfer is aborted.
 void Parts::check_transfer_target(const Context& context) {
@@ -131,7 +155,8 @@ void Parts::apply_committed(const Context& context) {
   applier_.set_has_peers(!context.is_only_member());
   const LogIndex last = last_applicable_index();
   while (outbox_.budget().has_budget_to_apply() && !awaits_derived_flush()) {
-    const auto entry = applier_.next(last, raft_->log(), store_, context.out());
+    const u16 active_version = membership_.versions().in_use(applier_.applied().next());
+    const auto entry = applier_.next(last, active_version, raft_->log(), store_, context.out());
     if (!entry) return;
     if (entry->fatal) {
       return halt(context, HaltKind::refused,
@@ -155,6 +180,7 @@ void Parts::apply_committed(const Context& context) {
     if (const u16 version = raft::version_of(kind); version != 0) {
       context.emit(VersionActivated{.version = version});
     }
+    report_node_command(context, *entry);
     if (const auto& replaced = entry->replacement) {
       membership_.directories().replace(replaced->member, replaced->directory, entry->index,
                                         entry->term);

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/machine/error_codes.hpp"
 #include "core/machine/limits.hpp"
 #include "core/machine/reply.hpp"
 #include "core/typed/description.hpp"
@@ -12,11 +13,17 @@
 
 namespace snowflk::typed {
 
+inline constexpr std::string_view kReplyTooLargeText = "reply is too large";
+/// Replicas compare their replies, so the prefix FAILED starts at this version's log entry.
+inline constexpr u16 kFailedPrefixMinVersion = 7;
+
 /// Error messages are reduced to one line, and an oversized reply is replaced by an error.
 class ReplyEncoder final : public Answer {
  public:
-  explicit ReplyEncoder(std::vector<std::byte>& out)
-      : out_(out), reply_start_(out.size()), reply_(out) {}
+  /// With `is_executed_write`, errors get the prefix FAILED instead of ERR, which would tell the
+  /// client that nothing has changed.
+  explicit ReplyEncoder(std::vector<std::byte>& out, bool is_executed_write = false)
+      : out_(out), reply_start_(out.size()), is_executed_write_(is_executed_write), reply_(out) {}
 
   void done() override { reply_.ok(); }
   void nothing() override { reply_.nil(); }
@@ -27,8 +34,11 @@ class ReplyEncoder final : public Answer {
   }
   void list(std::size_t elements) override { reply_.array(static_cast<u32>(elements)); }
   void error(std::string_view text) override {
+    const bool has_own_prefix =
+        has_error_prefix(text) && !(is_executed_write_ && machine::has_server_prefix(text));
+    const char* const prefix = is_executed_write_ ? "FAILED " : "ERR ";
     reply_.error(machine::ErrorKind::command,
-                 (has_error_prefix(text) ? "" : "ERR ") + sanitize_to_one_line(text));
+                 (has_own_prefix ? "" : prefix) + sanitize_to_one_line(text));
   }
   void finish() {
     if (out_.size() - reply_start_ <= machine::kReplyBytesMax &&
@@ -36,7 +46,7 @@ class ReplyEncoder final : public Answer {
       return;
     }
     out_.resize(reply_start_);
-    reply_.error(machine::ErrorKind::command, "ERR reply is too large");
+    error(kReplyTooLargeText);
   }
 
  private:
@@ -49,6 +59,7 @@ class ReplyEncoder final : public Answer {
 
   std::vector<std::byte>& out_;
   std::size_t reply_start_;
+  bool is_executed_write_;
   u64 text_bytes_ = 0;
   machine::ReplyWriter reply_;
 };

@@ -73,6 +73,7 @@ class TypedMachine final : public machine::Machine {
     return {.access = reads ? machine::Access::read : machine::Access::write,
             .frees_space = type_.commands()[call->command].stored == StoredAs::erase,
             .type_version = min_type_version,
+            .needs_time = type_.commands()[call->command].reads_time,
             .shortest_ttl_ms = type_.commands()[call->command].begins_span ? 1 : 0};
   }
 
@@ -110,7 +111,8 @@ class TypedMachine final : public machine::Machine {
     const auto call = decode_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
     if (is_disk_backed(*call)) return run_disk_backed(*call, query, nullptr);
-    if (!typed::read(state_, *call, query.reply.buffer(), running_)) {
+    if (!typed::read(state_, *call, query.records().expiries().time(), query.reply.buffer(),
+                     running_)) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
     return machine::ApplyStatus::done;
@@ -156,7 +158,8 @@ class TypedMachine final : public machine::Machine {
 
   machine::ApplyStatus run(const Call& call, const Context& context, machine::Change& change) {
     if (is_disk_backed(call)) return run_disk_backed(call, change, &change);
-    const bool done = typed::apply(state_, call, context, change.reply.buffer(), running_);
+    const bool done = typed::apply(state_, call, context, change.protocol_version(),
+                                   change.reply.buffer(), running_);
     return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
   }
 
@@ -226,19 +229,19 @@ std::optional<Call> decode_call(const AnyType& type, Bytes payload) {
   return Call{.command = number, .fields = fields, .min_type_version = min_type_version};
 }
 
-bool apply(VersionedState& machine, const Call& call, const Context& context,
+bool apply(VersionedState& machine, const Call& call, const Context& context, u16 protocol_version,
            std::vector<std::byte>& reply, RunningCommand* running) {
   // The leader rejects commands of a newer type version until the cluster has upgraded.
   if (call.min_type_version > machine.version()) return false;
   const RunningCommandScope running_scope{{.call = &call, .index = context.index}, running};
-  ReplyEncoder answer{reply};
+  ReplyEncoder answer{reply, protocol_version >= kFailedPrefixMinVersion};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
 }
 
-bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
-          RunningCommand* running) {
+bool read(const VersionedState& machine, const Call& call, WallTime time,
+          std::vector<std::byte>& reply, RunningCommand* running) {
   const RunningCommandScope running_scope{{.call = &call}, running};
   ReplyEncoder answer{reply};
   if (const u32 min_type_version =
@@ -248,7 +251,7 @@ bool read(const VersionedState& machine, const Call& call, std::vector<std::byte
                  " of the type, which begins when all members have it");
     return true;
   }
-  if (!machine.read(call.command, call.fields, answer)) return false;
+  if (!machine.read(call.command, call.fields, time, answer)) return false;
   answer.finish();
   return true;
 }

@@ -46,11 +46,11 @@ struct RunningCommand {
 
 /// Executes a command on `machine` and appends the reply. Returns false if its fields do not
 /// decode. If it needs a newer type version, apply() returns false and read() replies with an
-/// error. `running` may be null.
-bool apply(VersionedState& machine, const Call& call, const Context& context,
+/// error. `running` may be null. `time` is that of the last applied entry.
+bool apply(VersionedState& machine, const Call& call, const Context& context, u16 protocol_version,
            std::vector<std::byte>& reply, RunningCommand* running);
-bool read(const VersionedState& machine, const Call& call, std::vector<std::byte>& reply,
-          RunningCommand* running);
+bool read(const VersionedState& machine, const Call& call, WallTime time,
+          std::vector<std::byte>& reply, RunningCommand* running);
 
 /// Returns an error message if `type` is unusable, for example if a command name is reserved.
 std::optional<std::string> invalid(const AnyType& type);

@@ -47,8 +47,11 @@ class VersionedState {
 
   /// See the corresponding methods of AnyMachine. REQUIRES: this binary supports version().
   bool apply(std::size_t command, std::string_view fields, Context context, Answer& answer);
-  bool read(std::size_t command, std::string_view fields, Answer& answer) const {
-    return state().read_at(command, fields, last_context_, answer);
+  /// `time` is the timestamp of the last applied entry, which need not be a command.
+  bool read(std::size_t command, std::string_view fields, WallTime time, Answer& answer) const {
+    Context context = last_context_;
+    context.time = Context::at(0, time.value).time;
+    return state().read_at(command, fields, context, answer);
   }
 
   [[nodiscard]] const SupportedVersions& supported_versions() const { return versions_; }

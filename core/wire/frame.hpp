@@ -52,7 +52,7 @@ namespace snowflk::wire {
 
 inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" in wire byte order
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
-inline constexpr u16 kProtocolVersion = 6;
+inline constexpr u16 kProtocolVersion = 7;
 inline constexpr u16 kBaseProtocolVersion = 3;  // last protocol version without version negotiation
 
 /// A message type number. There are no enumerators; use `kFrameKindOf`.
@@ -286,7 +286,7 @@ using Message =
                  InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply,
                  DiskSpaceStatus, CompareRequest, CompareReply, ComparisonResult, LastAcknowledged,
                  InstallState, FollowerBehind, NoDiskSpace, Directories, Report, TypeVersion,
-                 ClockReading, ClockProbe>;
+                 ClockReading, ClockProbe, ValueRequest, ValueReply>;
 
 /// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {

@@ -36,6 +36,33 @@ struct RepairReply {
   [[nodiscard]] constexpr bool is_possible() const { return data.size() <= kEntryBytesMax; }
 };
 
+/// The leader asks for the value of a key that it has lost, as of the entry `index`
+/// (core/node/repair/value_restorer.hpp).
+struct ValueRequest {
+  static constexpr std::string_view kName = "value_request";
+  static constexpr u8 kFrameKind = 40;
+  static constexpr u16 kMinProtocolVersion = 7;
+  LogIndex index{};
+  Bytes key{};
+  SNOWFLK_FIELDS(ValueRequest, index, key);
+  [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
+};
+
+struct ValueReply {
+  static constexpr std::string_view kName = "value_reply";
+  static constexpr u8 kFrameKind = 41;
+  static constexpr u16 kMinProtocolVersion = 7;
+  LogIndex index{};  // echoed from the request, as is `key`
+  Bytes key{};
+  bool is_known =
+      false;  // the sender knows the key's state at `index`; otherwise the rest is unset
+  bool exists = false;
+  WallTime expiry{};  // 0: none
+  Bytes value{};
+  SNOWFLK_FIELDS(ValueReply, index, key, is_known, exists, expiry, value);
+  [[nodiscard]] constexpr bool is_possible() const { return index.value > 0 && expiry.value >= 0; }
+};
+
 /// Asks the leader for a snapshot that can replace the sender's damaged log
 /// (core/node/snapshot/rebuild.hpp).
 struct Rebuild {

@@ -24,8 +24,8 @@ i64 estimated_wall_ms(const StatusReport& node) {
 std::string log_time_warning(WallTime timestamp, WallTime wall) {
   if (timestamp.value - wall.value <= kLogTimeAheadWarnMs) return {};
   return fmt::format(
-      "the latest log timestamp is {} s ahead of this node's clock. If that clock is right, EXAT "
-      "and EXPIREAT expire keys early, and TTLs do not count down while there is no leader",
+      "the latest log timestamp is {} s ahead of this node's clock. If that clock is right, keys "
+      "expire late by the time that the cluster spends without a leader",
       (timestamp.value - wall.value) / 1000);
 }
 

@@ -8,7 +8,7 @@ namespace snowflk::real {
 std::optional<std::string> validate_member_addresses(Bytes command) {
   using machine::MemberVerb;
   const auto decoded = machine::decode_node_command(command);
-  const auto changes = decoded ? machine::decode_changes(decoded->changes) : std::nullopt;
+  const auto changes = decoded ? machine::decode_changes(decoded->body) : std::nullopt;
   if (!changes) return std::nullopt;
   for (const machine::MemberChange& change : *changes) {
     if (change.verb != MemberVerb::add && change.verb != MemberVerb::address) continue;

@@ -28,7 +28,8 @@ Level level_of(const node::NodeEvent& event) {
                        node::RepairDataReceived, node::SnapshotReceived>{},
       EventsAtLogLevel<Level::warn, node::RebuildSnapshotRequested, node::Repaired,
                        node::DiskFullChanged, node::SnapshotSendAborted, node::MemberOutOfSpace,
-                       node::Removed, node::DataDropped>{},
+                       node::Removed, node::DataDropped, node::ValueRestored,
+                       node::ClockLeadRecorded>{},
       EventsAtLogLevel<Level::error, node::RollbackDetected, node::SnapshotDamaged,
                        node::CorruptValueSkipped>{},
       // Skipped frames are only `debug` here, because `Links` logs the first one per connection.

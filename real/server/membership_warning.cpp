@@ -114,16 +114,11 @@ std::string divergence_warning(const node::Node& node) {
            "serving, but sends no snapshots: see SERVER.md";
   }
   const std::string members = node::text_of(result.differing);
-  if (result.agreement == node::Agreement::outvoted) {
+  if (result.agreement != node::Agreement::no_majority) {
     return "the state of " + members + " differs from that of the majority, and is being rebuilt";
   }
-  const std::string summary =
-      result.agreement == node::Agreement::leader_differs
-          ? "the leader's state differs from that of the majority (" + members + ")"
-          : "the states of the members differ, and no majority confirms the leader's (" + members +
-                ")";
-  return summary +
-         ". All keep serving, but a node that may have diverged sends no snapshots: see SERVER.md";
+  return "the states of the members differ, and no majority confirms the leader's (" + members +
+         "). All keep serving, but a node that may have diverged sends no snapshots: see SERVER.md";
 }
 
 }  // namespace snowflk::real

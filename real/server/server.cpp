@@ -3,10 +3,12 @@
 #include <malloc.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/node/api/advice.hpp"
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
+#include "real/disk/diverged_copy.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
@@ -345,9 +347,32 @@ void Server::step(const node::Input& input) {
     return halt_on_disk_failure(type_updated.error().text);
   }
   links_->set_type_version(type_file_updater_.version());
+  keep_copy_if_outvoted();
   node::perform(effects_, *driver_);
   if (environment_.in_process_client != nullptr) {
     environment_.in_process_client->after_step(node_, effects_);
+  }
+}
+
+/// The files are idle while the node scans them, before its rebuild. After a restart they may
+/// already be the leader's, so they then replace no earlier copy.
+void Server::keep_copy_if_outvoted() {
+  if (node_.raft() != nullptr) diverged_copy_ = DivergedCopy::outdated;
+  if (diverged_copy_ == DivergedCopy::current || !node_.store().is_scanning_damage() ||
+      !node_.directories().state_has_diverged()) {
+    return;
+  }
+  const std::string path = diverged_copy_path(*directory_);
+  std::error_code ignored;
+  if (std::exchange(diverged_copy_, DivergedCopy::current) == DivergedCopy::unknown &&
+      std::filesystem::exists(path, ignored)) {
+    return;
+  }
+  if (const auto kept = keep_diverged_copy(*directory_); kept) {
+    log(LogLevel::warn, "keeps its files in {}, in case the majority is wrong: see SERVER.md",
+        path);
+  } else {
+    log(LogLevel::error, "cannot keep its files before the rebuild: {}", kept.error().text);
   }
 }
 

@@ -83,6 +83,7 @@ class Server final : private NodeInputSink, public StatusSource {
   void pause_clients(Duration span);
   void log_membership();
   void log_divergence();
+  void keep_copy_if_outvoted();
   void log_unreadable_value();
   void log_refusing_reason();
   void log_lease_loss();
@@ -132,6 +133,9 @@ class Server final : private NodeInputSink, public StatusSource {
   /// The warnings last logged, so that only changes are logged.
   std::string logged_membership_warning_;
   std::string logged_divergence_warning_;
+  /// Whether the copy (diverged_copy.hpp) has the state with which the node last ran.
+  enum class DivergedCopy : u8 { unknown, outdated, current };
+  DivergedCopy diverged_copy_ = DivergedCopy::unknown;
   std::optional<bitcask::RecordLocation> logged_unreadable_value_;
   std::string logged_refusing_reason_;
   std::string_view logged_lease_warning_;

@@ -137,7 +137,7 @@ std::optional<std::string> validate_starting_logs(const WorldOptions& options) {
 
 std::optional<std::string> validate_version_options(const WorldOptions& options) {
   if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kProtocolVersion) {
-    return R"(the protocol version (minor) must be 4 to 6; use "release" to name a release)";
+    return R"(the protocol version (minor) must be 4 to 7; use "release" to name a release)";
   }
   if (options.node.founders > options.nodes) {
     return "there are more initial members (founders) than nodes";

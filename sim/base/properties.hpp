@@ -230,6 +230,9 @@ inline constexpr auto kProperties = [] {
     {"invariant", PropertyGroup::storage, "safety",
      "The `check()` of a user's type accepts the state after each committed entry.",
      {PropertyFamily::full, 10, with::user_invariant}},
+    {"errors_change_nothing", PropertyGroup::storage, "safety",
+     "A command of a user's type that throws an exception leaves the state unchanged.",
+     {PropertyFamily::full, 10, with::type}},
     {"your_property", PropertyGroup::storage, "safety",
      "A property that a user's test defines holds after each event."},
     {"state_digest", PropertyGroup::storage, "safety",
@@ -237,10 +240,13 @@ inline constexpr auto kProperties = [] {
      "cluster has to apply an entry that reads a corrupt value.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(lost_value)}},
     {"divergence_contained", PropertyGroup::storage, "safety",
-     "A node whose state may have diverged sends no snapshot. It remembers the suspicion across "
-     "restarts, unless the operator trusts it. A divergence is resolved only after all keys have "
-     "been compared.",
+     "A node that knows that its state differs from a majority's stops serving. A node whose state "
+     "may have diverged sends no snapshot. It remembers the suspicion across restarts, unless the "
+     "operator trusts it. A divergence is resolved only after all keys have been compared.",
      {PropertyFamily::full, 20, with::divergence}},
+    {"keeps_intact_values", PropertyGroup::storage, "safety",
+     "A node that has the value of a key installs no snapshot in which that value is lost.",
+     {PropertyFamily::full, 5, with::snapshots}},
     {"true_alarms", PropertyGroup::storage, "liveness",
      "A node halts, or reports corruption, state divergence, or a member's directory or version as "
      "wrong, only if the simulator injected a fault that explains it. A corrupt value on a sole "

@@ -102,7 +102,8 @@ class KeyspaceCall {
     const auto time = keys_.time();
     if (!time) return void(out_ += kAnyNumber);
     // TTL and PTTL, the short names, are relative. EXPIRETIME and PEXPIRETIME are absolute.
-    const auto ms = static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : 0));
+    const auto ms =
+        static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : keys_.clock_lead()));
     reply::integer(
         static_cast<i64>(is_keyword(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000), out_);
   }
@@ -279,7 +280,7 @@ class KeyspaceCall {
   }
 
   [[nodiscard]] i64 expiry_time(ExpiryArgument expiry) const {
-    const i64 from = expiry.is_absolute ? 0 : keys_.time().value_or(0);
+    const i64 from = expiry.is_absolute ? keys_.clock_lead() : keys_.time().value_or(0);
     return from + std::min(expiry.ms, INT64_MAX - from);
   }
   void set_expiry(ExpiryArgument expiry) {

@@ -312,6 +312,8 @@ class ModelKeyspace {
   /// Returns all keys, sorted.
   [[nodiscard]] virtual std::vector<std::string> keys() const = 0;
   [[nodiscard]] virtual std::optional<i64> time() const { return std::nullopt; }
+  /// How far time() and the deadlines are ahead of Unix time.
+  [[nodiscard]] virtual i64 clock_lead() const { return 0; }
   [[nodiscard]] virtual std::optional<u64> index() const { return std::nullopt; }
   /// Returns true if WATCH considers `key` modified after the log entry at `index`.
   [[nodiscard]] virtual bool has_changed(std::string_view /*key*/, u64 /*index*/) const {
@@ -353,6 +355,8 @@ class Model final : public ModelKeyspace {
   [[nodiscard]] std::size_t size() const override { return map_.size(); }
   [[nodiscard]] std::vector<std::string> keys() const override;
   [[nodiscard]] std::optional<i64> time() const override { return time_; }
+  [[nodiscard]] i64 clock_lead() const override { return clock_lead_; }
+  void set_clock_lead(i64 ms) { clock_lead_ = ms; }
   [[nodiscard]] std::optional<u64> index() const override { return index_; }
   [[nodiscard]] bool has_changed(std::string_view key, u64 index) const override;
   void put(std::string_view key, std::string_view value, i64 deadline) override;
@@ -371,6 +375,7 @@ class Model final : public ModelKeyspace {
   u64 exact_watch_limit_ = 0;
   u64 last_inexact_watch_index_ = 0;  // index of the last write before `set_exact_watch_limit()`
   std::optional<i64> time_;
+  i64 clock_lead_ = 0;
   std::optional<u64> index_;
   std::vector<std::string> changed_keys_;
   std::string reply_;

@@ -161,6 +161,12 @@ auto storage_event_formatters() {
         return "cannot repair the corruption in place, and asks the leader for a snapshot";
       },
       [](const node::Repaired&) { return "has repaired its corrupt data"; },
+      [](const node::ValueRestored& e) {
+        return fmt::format("applies entry {}, which restores a lost value", e.index.value);
+      },
+      [](const node::ClockLeadRecorded& e) {
+        return fmt::format("learns that log time is {} ms ahead of the wall clocks", e.lead_ms);
+      },
       [](const node::SnapshotDamaged&) {
         return "finds its snapshot damaged, and takes a new one";
       },

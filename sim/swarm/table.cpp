@@ -101,7 +101,7 @@ constexpr GeneratorStep kGeneratorSteps[] = {
     {draw_older_initial_version,   {1, 2},        has_upgrades,               8,  kLatest, 4},
     {draw_older_protocol,          {1, 2},        any_world,                  9,  9,       2},
     {draw_older_protocol,          {1, 4},        any_world,                  10, kLatest, 1},
-    {draw_protocol_v6,             {7, 8},        any_world,                  13, kLatest, 1},
+    {draw_newest_protocol,         {7, 8},        any_world,                  13, kLatest, 1},
     // Clients
     {draw_workload,                kAlwaysChosen, any_world,                  1,  kLatest, 13},
     {draw_more_keys,               {1, 2},        any_world,                  10, kLatest, 5},

@@ -1,6 +1,7 @@
 // User types in simulated clusters: correct ones pass, and sources of replica divergence are
 // detected and reported.
 #include <memory>
+#include <stdexcept>
 #include <unordered_set>
 
 #include "core/typed/typed_service.hpp"
@@ -48,31 +49,70 @@ struct Sound {
   std::int64_t read(const Get&) const { return total; }
 };
 
-struct Rent {
-  static constexpr bool begins_span = true;
+struct Rent {};
+struct Stamp {
+  static constexpr bool begins_span = false;
 };
+struct IsRented {};
 struct Rented {
-  using commands = Commands<Rent, Add>;
+  using commands = Commands<Rent, Stamp, IsRented>;
   std::int64_t until = 0;
   void apply(const Rent&, const Context& at) { until = at.time.time_since_epoch().count() + 1000; }
-  void apply(const Add& add) { until += add.by; }
+  void apply(const Stamp&, const Context&) { until += 1; }
+  bool read(const IsRented&, const Context& at) const {
+    return at.time.time_since_epoch().count() < until;
+  }
 };
 
+/// The violation in a scenario of a program that replicates `State`, or an empty string.
+template <class State>
+std::string violation_in(std::string_view text) {
+  const auto script = scenario::parse(text, *worlds_of<State>().type);
+  REQUIRE(script);
+  const auto violation = scenario::run(*script, 1, nullptr).violation;
+  return violation ? violation->sentence : "";
+}
+
 TEST_CASE("a lease is not given while log time may lag") {
-  const auto script = scenario::parse(R"({"form": 2, "story": "The clock of n3 is slow.",
+  CHECK(violation_in<Rented>(R"({"form": 2, "story": "The clock of n3 is slow.",
       "node": {"release": "0.3"}, "script": [
       {"jump": 3, "ms": -3600000}, {"after": "100ms", "campaign": 1},
       {"after": "1s", "crash": "all"}, {"after": "20s", "restart": [1, 3]},
       {"after": "200ms", "campaign": 1},
       {"after": "300ms", "propose": ["rent"], "as": "early"}, {"until": "answered"},
-      {"propose": ["add", 1], "as": "other"}, {"until": "answered"},
+      {"propose": ["stamp"], "as": "other"}, {"until": "answered"},
       {"after": "200ms", "expect": {"state": {"until": 1}}},
       {"restart": 2}, {"after": "1s", "propose": ["rent"], "as": "late"},
-      {"until": {"reply": {"late": "OK"}}}]})",
-                                      *worlds_of<Rented>().type);
-  REQUIRE(script);
-  const auto violation = scenario::run(*script, 1, nullptr).violation;
-  CHECK((violation ? violation->sentence : "") == "");
+      {"until": {"reply": {"late": "OK"}}}]})") == "");
+}
+
+TEST_CASE("a read sees that a lease has ended, although nothing was written since") {
+  CHECK(violation_in<Rented>(R"({"form": 2, "release": "current", "story": "An idle lease.",
+      "script": [{"until": "leader"}, {"propose": ["rent"]}, {"until": "answered"},
+      {"after": "900ms", "propose": ["isrented"], "to": 2, "as": "early"},
+      {"after": "200ms", "propose": ["isrented"], "to": 2, "as": "late"},
+      {"until": {"reply": {"early": 1, "late": 0}}}]})") == "");
+  CHECK(violation_of<Rented>(20).empty());
+}
+
+template <bool ValidatesFirst>
+struct Spending {
+  using commands = Commands<Add, Get>;
+  std::int64_t total = 0;
+  void apply(const Add& add) {
+    if (!ValidatesFirst || add.by % 2 == 0) total += add.by;
+    if (add.by % 2 != 0) throw std::runtime_error{"odd"};
+  }
+  std::int64_t read(const Get&) const { return total; }
+};
+
+TEST_CASE("a command that changes the state and then throws is found") {
+  CHECK(violation_of<Spending<true>>(3).empty());
+  const std::string said = violation_of<Spending<false>>(3);
+  INFO(said);
+  CHECK(said.starts_with("errors_change_nothing: "));
+  CHECK(said.contains("(add "));
+  CHECK(said.contains("odd"));
 }
 
 TEST_CASE("a correct type passes in random worlds, and so does a map") {

@@ -35,7 +35,7 @@ inline constexpr u64 kMetaFiles = 2;
 
 /// The newest metadata format version that this program supports. Any release can read format 0;
 /// each later format corresponds to a protocol version (core/node/membership/versions.hpp).
-inline constexpr u16 kMetaFormat = 3;
+inline constexpr u16 kMetaFormat = 4;
 
 struct Meta {
   u64 generation = 0;  // incremented by each update, from 1

@@ -34,6 +34,10 @@ class ExpiryTable {
   [[nodiscard]] WallTime time() const { return time_; }
   /// Sets the current time. It may move backwards, provided that no expired key was removed since.
   void set_time(WallTime time);
+  /// How far time() and all expiry times are ahead of Unix time. It is positive only after a
+  /// majority's wall clocks have been ahead, because log time never decreases.
+  [[nodiscard]] i64 clock_lead_ms() const { return clock_lead_ms_; }
+  void set_clock_lead_ms(i64 lead_ms) { clock_lead_ms_ = lead_ms; }
   /// The earliest expiry time that has not passed, or `kNoExpiry`.
   [[nodiscard]] WallTime next() const;
   [[nodiscard]] bool any_expires_at(WallTime expiry_time) const {
@@ -48,8 +52,9 @@ class ExpiryTable {
   Keydir keys_;
   std::map<WallTime, u64> key_counts_by_expiry_;
   WallTime time_;
+  i64 clock_lead_ms_ = 0;
   u64 expired_key_count_ = 0;
-  SNOWFLK_STATE(keys_, key_counts_by_expiry_, time_, expired_key_count_);
+  SNOWFLK_STATE(keys_, key_counts_by_expiry_, time_, clock_lead_ms_, expired_key_count_);
 };
 
 }  // namespace snowflk::bitcask

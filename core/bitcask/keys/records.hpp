@@ -82,6 +82,7 @@ class Records {
   /// REQUIRES: the key is in keydir(), or `expiry_time` is kNoExpiry.
   void set_expiry_time(Bytes key, WallTime expiry_time);
   void set_time(WallTime time) { key_expiries_.set_time(time); }
+  void set_clock_lead_ms(i64 lead_ms) { key_expiries_.set_clock_lead_ms(lead_ms); }
   /// Erases the expired keys in one table of expiries().keys(). Returns their number.
   u64 erase_expired(std::size_t table);
 
@@ -131,6 +132,8 @@ class Records {
 
   /// The bytes of all records that were overwritten or deleted so far.
   [[nodiscard]] u64 dead_bytes() const { return dead_bytes_; }
+  /// The number of keys that point at `kCorruptValueLocation`.
+  [[nodiscard]] u64 lost_values() const { return lost_values_; }
   /// The number of values that relocate() has moved so far.
   [[nodiscard]] u64 relocations() const { return relocations_; }
 
@@ -164,6 +167,7 @@ class Records {
   u64 frozen_values_not_on_disk_ = 0;
   u64 dead_bytes_ = 0;
   u64 relocations_ = 0;
+  u64 lost_values_ = 0;
   ExpiryTable key_expiries_;
   Keydir changed_expiries_;
   Keydir frozen_expiries_;
@@ -171,7 +175,7 @@ class Records {
   SNOWFLK_STATE(keydir_, cache_, pending_, tracks_modified_keys_, changes_,
                 changed_values_not_on_disk_, frozen_keys_, frozen_values_not_on_disk_, dead_bytes_,
                 key_expiries_, changed_expiries_, frozen_expiries_, cleared_since_freeze_,
-                relocations_);
+                relocations_, lost_values_);
 };
 
 /// Pipelines the keydir updates of a command with many keys. The values bypass the cache so as not

@@ -200,13 +200,27 @@ struct Removed {
   static constexpr auto fields() { return field_list(); }
 };
 
+/// The entry at `index` has restored a value that the leader had lost to corruption.
+struct ValueRestored {
+  static constexpr std::string_view kName = "value_restored";
+  LogIndex index;
+  SNOWFLK_FIELDS(ValueRestored, index);
+};
+/// The entry at `index` has recorded how far log time is ahead of the wall clocks.
+struct ClockLeadRecorded {
+  static constexpr std::string_view kName = "clock_lead_recorded";
+  LogIndex index;
+  i64 lead_ms = 0;
+  SNOWFLK_FIELDS(ClockLeadRecorded, index, lead_ms);
+};
+
 using NodeEvent =
     std::variant<Started, Applied, FrameRejected, WithdrewFromRaft, MemberRefused,
                  AwaitingAdmission, DirectoryRejected, VersionActivated, MemberTooOld, Restored,
                  SnapshotTaken, SnapshotReceived, FilesMerged, RepairDataReceived,
                  RebuildSnapshotRequested, Repaired, SnapshotDamaged, DiskFullChanged,
                  SnapshotSendAborted, MemberOutOfSpace, DataDropped, StatesCompared,
-                 RollbackDetected, CorruptValueSkipped, Removed>;
+                 RollbackDetected, CorruptValueSkipped, Removed, ValueRestored, ClockLeadRecorded>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

@@ -44,7 +44,7 @@ void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::
 
 }  // namespace
 
-std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
+std::optional<AppliedEntry> Applier::next(LogIndex last, u16 active_version, const raft::Log& log,
                                           bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(last <= store.durable_index());
   SNOWFLK_ASSERT(last <= log.last_index());
@@ -55,19 +55,21 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     next_recovered_record_index_ = 0;
   }
   if (index > last) return std::nullopt;
-  auto entry = apply_entry(index, last, log, store, out);
+  auto entry = apply_entry(index, last, active_version, log, store, out);
   awaits_read_ = !entry;
   return entry;
 }
 
 /// Returns nullopt if the entry waits for disk reads.
-std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last,
+std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last, u16 active_version,
                                                  const raft::Log& log, bitcask::Store& store,
                                                  bitcask::Output out) {
   if (value_loader_.is_reading()) return std::nullopt;
   const raft::EntryInfo& entry = log.entry(index);
-  const machine::EntryMetadata head{
-      .index = index, .term = entry.term, .time = store.time_at(index)};
+  const machine::EntryMetadata head{.index = index,
+                                    .term = entry.term,
+                                    .time = store.time_at(index),
+                                    .protocol_version = active_version};
   reply_.clear();
   admin_command_.reset();
   if (entry.kind != raft::EntryKind::command) {
@@ -93,6 +95,7 @@ std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last,
         .index = index, .term = entry.term, .reply = error_reply->head().bytes, .fatal = true};
   }
   SNOWFLK_ASSERT(replica_.applied() == index);
+  const auto node_command = machine::decode_node_command(*payload);
   const bool needed_corrupt_value = value_loader_.damaged().has_value();
   value_loader_.clear();
   for (const bitcask::DerivedValue& derived : derived_) {
@@ -105,6 +108,7 @@ std::optional<AppliedEntry> Applier::apply_entry(LogIndex index, LogIndex last,
                       .payload_hash = replica_.last_command_hash(),
                       .reply = reply_,
                       .replacement = directory_replacement_of(admin_command_),
+                      .node_op = node_command ? std::optional{node_command->op} : std::nullopt,
                       .needed_corrupt_value = needed_corrupt_value};
 }
 

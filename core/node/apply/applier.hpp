@@ -31,6 +31,7 @@ struct AppliedEntry {
   u64 payload_hash = 0;  // hash64(payload, 0)
   Bytes reply;  // for commands and configurations; valid until the applier's next non-const call
   std::optional<DirectoryReplacement> replacement = std::nullopt;
+  std::optional<machine::NodeOp> node_op = std::nullopt;  // set for a command of the node
   bool needed_corrupt_value = false;  // the command was applied without a value that is corrupt
   bool fatal = false;  // this binary can never apply the entry; `reply` holds the reason
 };
@@ -50,9 +51,10 @@ class Applier {
   void set_has_peers(bool has_peers) { has_peers_ = has_peers; }
 
   /// Applies the next entry. Returns nullopt if it is beyond `last` or still waits for disk reads.
+  /// `active_version` is the cluster's protocol version at that entry.
   /// REQUIRES: last <= store.durable_index(), and all entries up to `last` are committed.
-  std::optional<AppliedEntry> next(LogIndex last, const raft::Log& log, bitcask::Store& store,
-                                   bitcask::Output out);
+  std::optional<AppliedEntry> next(LogIndex last, u16 active_version, const raft::Log& log,
+                                   bitcask::Store& store, bitcask::Output out);
   /// Whether next() would apply an entry or start a disk read.
   [[nodiscard]] bool has_work(LogIndex last) const { return applied() < last && !awaits_read_; }
   /// Handles a completed disk read. Returns `unrelated_read` if another component issued it.
@@ -75,8 +77,9 @@ class Applier {
   [[nodiscard]] machine::Replica& replica() { return replica_; }
 
  private:
-  std::optional<AppliedEntry> apply_entry(LogIndex index, LogIndex last, const raft::Log& log,
-                                          bitcask::Store& store, bitcask::Output out);
+  std::optional<AppliedEntry> apply_entry(LogIndex index, LogIndex last, u16 active_version,
+                                          const raft::Log& log, bitcask::Store& store,
+                                          bitcask::Output out);
   machine::ApplyStatus apply_command(const machine::EntryMetadata& head, u32 size, Bytes payload,
                                      bitcask::Store& store, bitcask::Output out);
   machine::PayloadLocation locate_payload(LogIndex index, u32 size, const bitcask::Store& store);

@@ -37,7 +37,6 @@ void Auditor::make_progress(const Context& context, Membership& membership) {
       if (participates(peer)) context.send(peer, *round_hashes);
     }
     on_round_hashes(context, membership, self, *round_hashes);
-    SNOWFLK_ASSERT(!comparison_.differs_from_majority());  // Only a follower is rebuilt.
   }
 }
 

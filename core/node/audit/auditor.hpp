@@ -31,7 +31,7 @@ class Auditor {
     comparison_.on_reply(now, from, reply);
   }
   /// Handles the hashes of a finished round. Sets `MemberDirectories::state_has_diverged()` if this
-  /// node has diverged from the leader and a majority.
+  /// node has diverged from a majority.
   void on_round_hashes(const Context& context, Membership& membership, NodeId from,
                        const wire::ComparisonResult& round_hashes);
   ReadResult on_read(const Context& context, const ReadDone& input) {

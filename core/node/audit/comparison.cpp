@@ -177,6 +177,7 @@ void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Stor
   hash_request_.hash_stage =
       replica.applied() == hash_request_.index ? HashStage::hashing : HashStage::missed;
   if (hash_request_.hash_stage == HashStage::hashing) {
+    hash_request_.abstains = replica.records().lost_values() != 0;
     hash_.begin(replica, KeySlice{hash_request_.slice}, store, out);
   }
 }
@@ -190,8 +191,9 @@ std::optional<wire::CompareReply> Comparison::take_hash_reply() {
     return std::nullopt;
   }
   hash_request_.hash_stage = HashStage::answered;
-  return wire::CompareReply{
-      .index = hash_request_.index, .slice = hash_request_.slice, .hash = hash_request_.hash};
+  return wire::CompareReply{.index = hash_request_.index,
+                            .slice = hash_request_.slice,
+                            .hash = hash_request_.abstains ? 0 : hash_request_.hash};
 }
 
 bool Comparison::on_round_hashes(Instant now, NodeId leader,
@@ -212,6 +214,11 @@ bool Comparison::on_round_hashes(Instant now, NodeId leader,
   const bool matches_last_request =
       hash_request_.index == round_hashes.index && hash_request_.slice == round_hashes.slice;
   if (own_hash != 0 && (!matches_last_request || own_hash != hash_request_.hash)) return false;
+  // A member that has abstained is still outvoted if the others are a majority without it.
+  if (matches_last_request && hash_request_.abstains &&
+      has_majority(members_, hashes, hashes[position_of(leader)])) {
+    hashes[position_of(self_)] = hash_request_.hash;
+  }
 
   ComparisonResult result = evaluate_hashes(hashes, members_, position_of(leader));
   result.index = round_hashes.index;
@@ -286,7 +293,7 @@ void Comparison::resume(u32 suspect_slice_midpoint) {
 }
 
 bool Comparison::differs_from_majority() const {
-  return result_.agreement == Agreement::outvoted &&
+  return result_.agreement != Agreement::no_majority &&
          std::ranges::binary_search(result_.differing, self_);
 }
 

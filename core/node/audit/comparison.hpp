@@ -6,14 +6,16 @@
 // table of all hashes, and every member evaluates it in the same way. Nothing is written to the
 // log.
 //
-// - If a majority agrees with the leader, members with a different hash are "outvoted". They go out
-//   of service until they are rebuilt from the leader's snapshot (rebuild.hpp).
-// - Any other mismatch is an unresolved divergence. All members keep serving, but a
-//   leader whose own state is suspect sends no snapshots, because it might overwrite the correct
-//   state. The divergence is resolved only when a majority has agreed with a leader on all keys,
-//   since any key may have caused a differing reply. Missing replies never resolve it. A suspect
-//   node remains suspect across restarts, unless the operator marks its state as trusted or removes
-//   all other members.
+// - Members whose hash differs from a majority's are "outvoted". They go out of service until they
+//   are rebuilt from a leader's snapshot (rebuild.hpp). An outvoted leader gives up leadership.
+// - Unless a majority agrees with the leader, the divergence is unresolved. The other members keep
+//   serving, but a leader whose own state is suspect sends no snapshots, because it might overwrite
+//   the correct state. The divergence is resolved only when a majority has agreed with a leader on
+//   all keys, since any key may have caused a differing reply. Missing replies never resolve it. A
+//   suspect node remains suspect across restarts, unless the operator marks its state as trusted or
+//   removes all other members.
+// - A member that has lost values to corruption reports no hash, so that it never outvotes one that
+//   still has them. It can be outvoted itself.
 //
 // A round runs soon after an election or a member's start, and then periodically. After a mismatch,
 // rounds sweep the whole key space in quick succession, starting at the mismatch. They also do so
@@ -118,9 +120,11 @@ class Comparison {
   void resume(u32 suspect_slice_midpoint);
   /// Clears an unresolved divergence. Called when no other member is left.
   void clear_divergence() { result_ = {}; }
-  /// Whether the last hash failed because a value was unreadable.
-  [[nodiscard]] bool last_hash_failed() const { return hash_.result() == u64{0}; }
-  /// Whether the last round found that this node differs from the leader and a majority.
+  /// Whether the last reply had no hash because a value was unreadable or lost.
+  [[nodiscard]] bool last_hash_failed() const {
+    return hash_request_.abstains || hash_.result() == u64{0};
+  }
+  /// Whether the last round found that this node differs from a majority.
   [[nodiscard]] bool differs_from_majority() const;
   /// The last index at which this node agreed with a majority, or 0 if it has not since startup.
   [[nodiscard]] LogIndex confirmed() const { return last_agreed_index_; }
@@ -134,8 +138,9 @@ class Comparison {
     NodeId hash_requester{};
     LogIndex index{};
     u64 slice = 0;
-    u64 hash = 0;  // the hash sent in the reply
-    SNOWFLK_STATE(hash_stage, hash_requester, index, slice, hash);
+    u64 hash = 0;
+    bool abstains = false;  // the reply omits the hash, because this node has lost values
+    SNOWFLK_STATE(hash_stage, hash_requester, index, slice, hash, abstains);
   };
 
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,

@@ -149,10 +149,11 @@ bool Membership::is_transfer_candidate(const Context& context, NodeId member) co
          context.peers().has_space(member, context.now);
 }
 
-NodeId Membership::successor(const Context& context) const {
+NodeId Membership::successor(const Context& context, std::span<const NodeId> excluded) const {
   SNOWFLK_ASSERT(context.is_leader());
-  return context.raft->successor(
-      context.now, [&](NodeId member) { return is_transfer_candidate(context, member); });
+  return context.raft->successor(context.now, [&](NodeId member) {
+    return std::ranges::count(excluded, member) == 0 && is_transfer_candidate(context, member);
+  });
 }
 
 }  // namespace snowflk::node

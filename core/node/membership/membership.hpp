@@ -8,6 +8,7 @@
 
 #include <expected>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -51,7 +52,8 @@ class Membership {
   /// Whether `member` is a valid leadership transfer target.
   [[nodiscard]] bool is_transfer_candidate(const Context& context, NodeId member) const;
   /// Returns the most up-to-date valid transfer target, or NodeId{} if there is none.
-  [[nodiscard]] NodeId successor(const Context& context) const;
+  [[nodiscard]] NodeId successor(const Context& context,
+                                 std::span<const NodeId> excluded = {}) const;
   /// Whether the leader is disconnected from `member` or has not heard from it for a few
   /// heartbeats.
   [[nodiscard]] static bool is_unreachable(const Context& context, NodeId member);

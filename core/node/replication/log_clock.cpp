@@ -7,9 +7,6 @@
 namespace snowflk::node {
 namespace {
 
-/// Smaller differences between log time and the majority's time may be due to message delays.
-constexpr i64 kClockToleranceMs = 1000;
-
 /// The longest that a command is delayed to compensate for clock lag. It is bounded because later
 /// requests queue behind that command.
 i64 lag_ms_max(const Context& context) {
@@ -59,8 +56,7 @@ void LogClock::advance_to_majority_time(const Context& context, const Versions& 
     base_log_time_ = *majority_time;
     base_instant_ = context.now;
   }
-  is_ahead_of_wall_clocks_ =
-      supports_probes && current_time(context).value - majority_time->value > kClockToleranceMs;
+  if (supports_probes) lead_ms_ = current_time(context).value - majority_time->value;
   if (excessive_lag_since_ != kNever && lag_ms(context, versions) <= lag_ms_max(context)) {
     excessive_lag_since_ = kNever;
   }

@@ -5,6 +5,8 @@
 // clocks cannot expire keys early.
 #pragma once
 
+#include <cstdlib>
+
 #include "core/node/replication/voter_clocks.hpp"
 
 namespace snowflk::node {
@@ -47,7 +49,13 @@ class LogClock {
   }
   /// Whether this clock is ahead of the majority's wall clocks. A new leader could then learn the
   /// time only from the last entry's timestamp.
-  [[nodiscard]] bool is_ahead_of_wall_clocks() const { return is_ahead_of_wall_clocks_; }
+  [[nodiscard]] bool is_ahead_of_wall_clocks() const { return lead_ms_ > kClockToleranceMs; }
+  /// How far this clock is ahead of the majority's wall clocks, if that is no longer about
+  /// `recorded_ms`.
+  [[nodiscard]] std::optional<i64> changed_lead_ms(i64 recorded_ms) const {
+    if (std::abs(lead_ms_ - recorded_ms) <= kClockToleranceMs) return std::nullopt;
+    return is_ahead_of_wall_clocks() ? lead_ms_ : 0;
+  }
 
   /// If this clock is behind the voters' wall clocks, it will jump forward and cut short a TTL that
   /// starts now. Returns how much longer a command that arrived at `arrived_at` must wait so that
@@ -57,6 +65,9 @@ class LogClock {
                                                             Instant arrived_at, i64 tolerance_ms);
 
  private:
+  /// Smaller differences between log time and the majority's time may be due to message delays.
+  static constexpr i64 kClockToleranceMs = 1000;
+
   static bool uses_majority_clock(const Context& context) {
     return context.options.agrees_on_time &&
            context.options.version >= wire::ClockReading::kMinProtocolVersion;
@@ -76,10 +87,10 @@ class LogClock {
   WallTime majority_time_computed_at_;  // local wall time when the majority time was last computed
   Instant excessive_lag_since_ = kNever;  // when the clock lag became too large to wait out
   Instant jump_confirmation_deadline_;  // end of the fast polling that confirms a large clock jump
-  bool is_ahead_of_wall_clocks_ = false;
+  i64 lead_ms_ = 0;                     // how far this clock was last ahead of the majority's time
   SNOWFLK_STATE(voter_clocks_, start_timestamp_, last_entry_timestamp_, base_log_time_,
                 base_instant_, synchronized_term_, majority_time_computed_at_, excessive_lag_since_,
-                jump_confirmation_deadline_, is_ahead_of_wall_clocks_);
+                jump_confirmation_deadline_, lead_ms_);
 };
 
 }  // namespace snowflk::node

@@ -114,6 +114,7 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   // Thesis §3.10: "The prior leader stops accepting new client requests."
   if (!context.raft->transferee().nobody()) return AdmitResult::wait;
   if (!deps.replicator.clock().is_synchronized(context)) return AdmitResult::wait;
+  if (deps.pauses_writes) return AdmitResult::wait;
   const bool consumes_disk_space = needs_space(command_info);
   if (consumes_disk_space && !deps.disk.majority_has_space(context)) {
     return refuse(machine::kDiskFullText);
@@ -151,6 +152,9 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
     return admit_node_command(deps, origin, command, *command_info.node_command);
   }
   if (const auto early_result = check_clock_lag(deps, origin, command_info)) return *early_result;
+  if (command_info.uses_unix_time) {
+    if (const auto early_result = record_clock_lead(deps, origin)) return *early_result;
+  }
   const std::vector<Bytes> needs = context.replica.required_keys(command);
   const std::span<const Bytes> keys = needed_keys(needs, command_info);
   if (const auto early_result = verify_input_values(context, origin, keys)) return *early_result;
@@ -219,6 +223,18 @@ Requests::AdmitResult Requests::admit_write(const Dependencies& deps, const Orig
 void Requests::propose_version(const Dependencies& deps, u16 version) {
   SNOWFLK_ASSERT(version > deps.membership.versions().needed());
   propose(deps, Origin{}, raft::entry_kind_of(version), Bytes{});
+}
+
+bool Requests::propose_own_entry(const Dependencies& deps, raft::EntryKind kind, Bytes payload) {
+  const Context& context = deps.context;
+  SNOWFLK_ASSERT(context.is_leader());
+  SNOWFLK_ASSERT(!deps.stopping);
+  if (!context.raft->transferee().nobody() || deps.disk.uncommitted_exceeds_quota(context)) {
+    return false;
+  }
+  if (!has_space(deps, payload.size())) return false;
+  propose(deps, Origin{}, kind, payload);
+  return true;
 }
 
 void Requests::propose(const Dependencies& deps, const Origin& origin, raft::EntryKind kind,

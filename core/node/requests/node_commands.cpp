@@ -30,11 +30,13 @@ Requests::AdmitResult Requests::admit_node_command(const Dependencies& deps, con
   SNOWFLK_ASSERT(
       deps.membership.is_version_active(*deps.context.raft, machine::kNodeCommandsMinVersion));
   switch (node_command.op) {
-    case machine::NodeOp::change_members: return change_members(deps, origin, node_command.changes);
+    case machine::NodeOp::change_members: return change_members(deps, origin, node_command.body);
     case machine::NodeOp::transfer: return transfer(deps, origin, node_command.subject);
     case machine::NodeOp::close_session: return admit_write(deps, origin, command);
     case machine::NodeOp::begin_type:
-    case machine::NodeOp::switch_type:  // Only propose_type_upgrade() may append these.
+    case machine::NodeOp::switch_type:
+    case machine::NodeOp::restore_value:
+    case machine::NodeOp::set_clock_lead:  // Only the leader itself proposes these.
       deps.context.answer(origin, machine::NodeError::malformed);
       return AdmitResult::done;
     case machine::NodeOp::open_session: break;

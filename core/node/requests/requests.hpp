@@ -33,6 +33,7 @@ class Requests {
     Incarnation incarnation;
     bool stopping = false;
     std::string_view refusing_reason;
+    bool pauses_writes = false;  // the leader is fetching a lost value (value_restorer.hpp)
   };
 
   void on_request(const Dependencies& deps, const ClientRequest& input);
@@ -53,6 +54,9 @@ class Requests {
   /// Proposes the entry that activates protocol version `version`. REQUIRES: the node is the
   /// leader.
   void propose_version(const Dependencies& deps, u16 version);
+  /// Proposes an entry that no client waits for, or returns false if the log cannot accept it now.
+  /// Like deletions, such entries are allowed on a full disk. REQUIRES: the node is the leader.
+  bool propose_own_entry(const Dependencies& deps, raft::EntryKind kind, Bytes payload);
   /// Requests a read index if needed, executes ready reads and retries parked requests.
   void make_progress(const Dependencies& deps);
   /// Executes the reads that are ready, within the step's budget. Part of make_progress().
@@ -129,12 +133,15 @@ class Requests {
   AdmitResult change_members(const Dependencies& deps, const Origin& origin, Bytes changes);
   AdmitResult transfer(const Dependencies& deps, const Origin& origin, u64 target);
   // ticks.cpp
-  bool append_time_tick(const Dependencies& deps);
+  bool append_time_tick(const Dependencies& deps) {
+    return propose_own_entry(deps, raft::EntryKind::no_op, Bytes{});
+  }
   void append_time_tick_if_due(const Dependencies& deps);
   AdmitResult admit_time_dependent_read(const Dependencies& deps, const Origin& origin,
                                         Bytes command, const machine::CommandInfo& command_info);
   std::optional<AdmitResult> check_clock_lag(const Dependencies& deps, const Origin& origin,
                                              const machine::CommandInfo& command_info);
+  std::optional<AdmitResult> record_clock_lead(const Dependencies& deps, const Origin& origin);
   // type_switch.cpp
   void propose_type_upgrade(const Dependencies& deps);
   std::optional<AdmitResult> check_type_version(const Dependencies& deps, const Origin& origin,
@@ -158,14 +165,15 @@ class Requests {
       false;  // a forwarded command was rejected; wait for an AppendEntries
   u64 read_id_counter_ = 0;
   Instant next_log_tick_at_ = kNever;
+  LogIndex clock_lead_entry_;  // the last entry with which this node proposed a new clock lead
   Instant retry_at_ = kNever;  // when to retry the first parked request
   ReachabilityProbe reachability_probe_;
   Leadership polled_leadership_;             // as the last make_progress() found it
   std::optional<u64> blocked_append_bytes_;  // the smallest append for which it found no space
   u64 polled_relocations_ = 0;               // how many values merges had moved by then
   SNOWFLK_STATE(proposals_, forwards_, parked_requests_, reads_, write_input_verifier_,
-                is_forwarding_paused_, read_id_counter_, next_log_tick_at_, retry_at_,
-                reachability_probe_, polled_leadership_, blocked_append_bytes_,
+                is_forwarding_paused_, read_id_counter_, next_log_tick_at_, clock_lead_entry_,
+                retry_at_, reachability_probe_, polled_leadership_, blocked_append_bytes_,
                 polled_relocations_);
 };
 

@@ -4,6 +4,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
+#include "core/trace/codec.hpp"
 
 namespace snowflk::node {
 namespace {
@@ -16,20 +17,6 @@ constexpr i64 kExpiryRecheckMs = 1000;
 constexpr i64 kTtlToleranceDivisor = 100;
 
 }  // namespace
-
-/// Appends a tick, or returns false if the log cannot accept one now. Like deletions, ticks are
-/// allowed on a full disk.
-bool Requests::append_time_tick(const Dependencies& deps) {
-  const Context& context = deps.context;
-  SNOWFLK_ASSERT(context.is_leader());
-  SNOWFLK_ASSERT(!deps.stopping);
-  if (!context.raft->transferee().nobody() || deps.disk.uncommitted_exceeds_quota(context)) {
-    return false;
-  }
-  if (!has_space(deps, 0)) return false;
-  propose(deps, Origin{}, raft::EntryKind::no_op, Bytes{});
-  return true;
-}
 
 void Requests::append_time_tick_if_due(const Dependencies& deps) {
   const Context& context = deps.context;
@@ -64,33 +51,27 @@ Requests::AdmitResult Requests::admit_time_dependent_read(
   if (!context.is_leader()) return forward(deps, origin, command, command_info);
   const LogClock& clock = deps.replicator.clock();
   if (!clock.is_synchronized(context)) return AdmitResult::wait;
+  if (command_info.uses_unix_time) {
+    if (const auto early_result = record_clock_lead(deps, origin)) return *early_result;
+  }
   const bool is_stale = clock.current_time(context).value - clock.last_timestamp().value >= kTickMs;
   const bool has_expiring_keys = context.records().expiries().next() != bitcask::kNoExpiry;
-  if (is_stale && has_expiring_keys && !append_time_tick(deps)) return AdmitResult::wait;
+  const bool time_matters = has_expiring_keys || context.replica.machine().typed() != nullptr;
+  if (is_stale && time_matters && !append_time_tick(deps)) return AdmitResult::wait;
   return admit_read(context, origin, command, context.raft->log().last_index());
 }
 
 /// Delays or rejects a write whose TTL could be cut short by clock lag. Returns nullopt if it may
-/// proceed. Commands of user-defined types may start a TTL without declaring it; they are delayed
-/// only for a large lag and never rejected.
+/// proceed.
 std::optional<Requests::AdmitResult> Requests::check_clock_lag(
     const Dependencies& deps, const Origin& origin, const machine::CommandInfo& command_info) {
   const Context& context = deps.context;
-  const bool may_have_undeclared_ttl =
-      command_info.shortest_ttl_ms == 0 &&
-      context.options.version >= wire::ClockProbe::kMinProtocolVersion &&
-      context.replica.machine().typed() != nullptr;
-  if (command_info.shortest_ttl_ms == 0 && !may_have_undeclared_ttl) return std::nullopt;
-  const Duration large_lag = context.options.election_timeout_min;
-  const i64 tolerance_ms = may_have_undeclared_ttl
-                               ? large_lag.value / milliseconds(1).value
-                               : command_info.shortest_ttl_ms / kTtlToleranceDivisor + kTickMs;
-  const Instant arrived_at = may_have_undeclared_ttl
-                                 ? context.now - large_lag
-                                 : parked_requests_.first_arrival_time(context.now);
+  if (command_info.shortest_ttl_ms == 0) return std::nullopt;
+  const i64 tolerance_ms = command_info.shortest_ttl_ms / kTtlToleranceDivisor + kTickMs;
+  const Instant arrived_at = parked_requests_.first_arrival_time(context.now);
   const auto wait = deps.replicator.clock().ttl_admission_delay(context, deps.membership.versions(),
                                                                 arrived_at, tolerance_ms);
-  if (wait ? *wait == Duration{0} : may_have_undeclared_ttl) return std::nullopt;
+  if (wait == Duration{0}) return std::nullopt;
   if (wait) {
     retry_at_ = context.now + *wait;
     return AdmitResult::wait;
@@ -99,6 +80,37 @@ std::optional<Requests::AdmitResult> Requests::check_clock_lag(
                  "CLUSTERDOWN no majority agrees on the time, so the key could expire early: "
                  "correct the clocks, or start all voters");
   return AdmitResult::done;
+}
+
+/// Holds a command with a Unix time until the log says how far its own time is ahead of that, so
+/// that all replicas convert it alike. Returns nullopt if the command may proceed.
+std::optional<Requests::AdmitResult> Requests::record_clock_lead(const Dependencies& deps,
+                                                                 const Origin& origin) {
+  const Context& context = deps.context;
+  const raft::Log& log = context.raft->log();
+  const LogIndex applied = context.replica.applied();
+  // An unapplied entry of this or an earlier leader may change the recorded lead.
+  if (log.term_at(applied) != context.term() ||
+      applied < std::min(clock_lead_entry_, log.last_index())) {
+    return AdmitResult::wait;
+  }
+  const auto lead_ms =
+      deps.replicator.clock().changed_lead_ms(context.records().expiries().clock_lead_ms());
+  if (!lead_ms) return std::nullopt;
+  if (deps.membership.versions().needed() < machine::kClockLeadMinVersion) {
+    context.refuse(origin,
+                   "ERR the cluster's time is ahead of its clocks, so a Unix time would be wrong: "
+                   "use a TTL, or upgrade all members");
+    return AdmitResult::done;
+  }
+  std::vector<std::byte> command;
+  trace::encode(machine::NodeCommand{.op = machine::NodeOp::set_clock_lead,
+                                     .subject = static_cast<u64>(*lead_ms)},
+                command);
+  if (propose_own_entry(deps, raft::EntryKind::command, command)) {
+    clock_lead_entry_ = log.last_index();
+  }
+  return AdmitResult::wait;
 }
 
 }  // namespace snowflk::node

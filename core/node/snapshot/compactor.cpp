@@ -44,7 +44,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
                 encoded);
   const bitcask::ExpiryTable& expiries = context.records().expiries();
   append_extension(context.raft->log().configured_at(applied), table, context.replica.sessions(),
-                   {.time = expiries.time(), .count = expiries.keys().size()}, encoded);
+                   {.time = expiries.time(), .count = expiries.keys().size()},
+                   expiries.clock_lead_ms(), encoded);
   return encoded;
 }
 
@@ -175,6 +176,7 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_uses_positional_format(context, membership.versions())) return true;
   if (node_status.rebuild_needs_snapshot) return true;
+  if (node_status.is_final_snapshot_due && store.snapshot() < applied) return true;
   if (manual_compaction_stage_ == ManualCompaction::snapshot &&
       store.snapshot() < manual_compaction_index_) {
     return true;

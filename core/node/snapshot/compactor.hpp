@@ -22,6 +22,7 @@ class Compactor {
     DiskSpace disk_space;
     LogIndex retain_log_after;            // Followers still need the entries after this index.
     bool rebuild_needs_snapshot = false;  // A damaged follower waits for the next snapshot.
+    bool is_final_snapshot_due = false;   // The node stops once a snapshot has its whole state.
     WallTime last_timestamp;
     std::span<const bitcask::FoundFile> files;
   };

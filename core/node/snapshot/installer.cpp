@@ -109,7 +109,8 @@ void Installer::make_progress(const Context& context, Term term) {
   SNOWFLK_ASSERT(is_active() && !is_installing());
   const bool is_obsolete = context.raft && context.has_entry(receiver_.index(), receiver_.term());
   if (is_obsolete && receiver_.can_discard_transfer()) return receiver_.drop(context.store);
-  is_mid_write_ = receiver_.make_progress(context.now, context.store, context.out());
+  is_mid_write_ =
+      receiver_.make_progress(context.now, context.records(), context.store, context.out());
   if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !is_obsolete) {
     context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});
     receiver_.begin_install();

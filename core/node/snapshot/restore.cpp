@@ -154,7 +154,8 @@ bool Restore::load_state(Bytes bytes, machine::Replica& replica) {
   snapshot_configuration_ = std::move(extension->configured);
   replica.sessions() = std::move(extension->sessions);
   expected_expiry_count_ = extension->expiries.count;
-  replica.records().set_time(extension->expiries.time);
+  replica.records().set_time(expected_expiry_count_ != 0 ? extension->expiries.time : state->stamp);
+  replica.records().set_clock_lead_ms(extension->clock_lead_ms);
   replica.restore(state->index, state->digest);
   // Load only the final state. Earlier hint files may use an obsolete field order.
   if (index_ != expected_snapshot_index_) return true;

@@ -10,6 +10,13 @@
 #include "core/node/snapshot/snapshot_state.hpp"
 
 namespace snowflk::node {
+namespace {
+
+constexpr std::string_view kLastCopyText =
+    "it lacks corrupt values of which this node may have the last copy. List their keys on the "
+    "leader with snowflk inspect --verify, overwrite or delete them, and run snowflk merge there";
+
+}  // namespace
 void SnapshotReceiver::drop(bitcask::Store& store) {
   SNOWFLK_ASSERT(can_discard_transfer());
   if (!active()) return;
@@ -78,6 +85,7 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
     if (!chunk.done) return {};
     refusal = validate_snapshot_state(state_pieces_.bytes(), install_progress_.index, options,
                                       store.entropy());
+    if (!refusal && endangered_keys_.size() != 0) refusal = kLastCopyText;
     if (!refusal) receive_stage_ = ReceiveStage::finishing;
   }
   if (receive_stage_ == ReceiveStage::finishing) {
@@ -91,8 +99,21 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
   return refusal;
 }
 
+/// A later record of the same key replaces an earlier one.
+void SnapshotReceiver::track_lost_value(const SnapshotKeyRecord& received,
+                                        const bitcask::Records& records) {
+  if (received.deadline) return;
+  if (!received.damaged) {
+    if (endangered_keys_.size() != 0) endangered_keys_.erase(received.key);
+  } else if (const bitcask::KeyLookup own = records.find(received.key);
+             own.where != bitcask::KeyLookup::Where::absent &&
+             own.location != bitcask::kCorruptValueLocation) {
+    endangered_keys_.put(received.key, 0);
+  }
+}
+
 /// Moves key records into the write buffer until the buffer or the file is full.
-void SnapshotReceiver::buffer_key_records(bitcask::Store& store) {
+void SnapshotReceiver::buffer_key_records(const bitcask::Records& records, bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(chunk_bytes_consumed_ <= chunk_data_.size());
   Bytes remaining = Bytes{chunk_data_}.subspan(chunk_bytes_consumed_);
@@ -103,6 +124,7 @@ void SnapshotReceiver::buffer_key_records(bitcask::Store& store) {
       drop(store);
       return;
     }
+    track_lost_value(*key_record, records);
     if (key_record->deadline) {
       received_expiries_.put(key_record->key, *key_record->deadline);
     } else if (key_record->damaged) {
@@ -129,7 +151,8 @@ void SnapshotReceiver::buffer_key_records(bitcask::Store& store) {
 }
 
 /// Returns true if more work is ready.
-bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
+bool SnapshotReceiver::write_records(Instant now, const bitcask::Records& records,
+                                     bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(write_stage_ == WriteStage::records);
   switch (file_.step()) {
     case bitcask::FileWriterState::busy: return false;
@@ -159,7 +182,7 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
     }
     case bitcask::FileWriterState::open: break;
   }
-  buffer_key_records(store);
+  buffer_key_records(records, store);
   if (!active()) return false;
   const bool is_full = !chunk_data_.empty() && record_write_buffer_.size() < store.io_chunk_bytes();
   const bool finishes_file = is_full || receive_stage_ == ReceiveStage::finishing;
@@ -195,6 +218,10 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
     receive_stage_ = ReceiveStage::complete;
     return false;
   }
+  if (endangered_keys_.size() != 0) {  // A resumed transfer would not know of them.
+    write_stage_ = WriteStage::records;
+    return true;
+  }
   // The file filled up mid-chunk, so resume with that chunk. Replaying its keys is harmless.
   install_progress_.next_part = next_chunk_number_ - 1;
   state_ = encode_checkpoint(install_progress_);
@@ -202,13 +229,14 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
   return true;
 }
 
-bool SnapshotReceiver::make_progress(Instant now, bitcask::Store& store, bitcask::Output out) {
+bool SnapshotReceiver::make_progress(Instant now, const bitcask::Records& records,
+                                     bitcask::Store& store, bitcask::Output out) {
   if (!active() || receive_stage_ >= ReceiveStage::complete) return false;
   if (receive_stage_ == ReceiveStage::finishing &&
       file_.step() == bitcask::FileWriterState::closed) {
     write_stage_ = WriteStage::hint;
   }
-  if (write_stage_ == WriteStage::records) return write_records(now, store, out);
+  if (write_stage_ == WriteStage::records) return write_records(now, records, store, out);
   return write_hint(now, store, out);
 }
 

@@ -50,12 +50,14 @@ class SnapshotReceiver {
   /// Resumes a transfer that a restart interrupted. REQUIRES: !active().
   void resume(const InstallCheckpoint& checkpoint);
   /// Accepts a chunk. A different sender or series restarts the transfer. If the chunk completes a
-  /// state that the state machine rejects, discards the transfer and returns the reason.
+  /// snapshot that this node must not install, discards the transfer and returns the reason.
   std::optional<std::string> take(NodeId from, LogIndex index, Term term,
                                   const SnapshotChunk& chunk, const Options& options,
                                   bitcask::Store& store);
-  /// Does a bounded amount of work. Returns true if more work is ready.
-  bool make_progress(Instant now, bitcask::Store& store, bitcask::Output out);
+  /// Does a bounded amount of work. Returns true if more work is ready. `records` is the state that
+  /// the snapshot would replace.
+  bool make_progress(Instant now, const bitcask::Records& records, bitcask::Store& store,
+                     bitcask::Output out);
   /// Whether to request next_part() from the sender now. Returns true once per chunk.
   bool take_pending_chunk_request();
   /// REQUIRES: step() is complete.
@@ -86,8 +88,10 @@ class SnapshotReceiver {
   std::optional<std::string> load_state(const SnapshotChunk& chunk, const Options& options,
                                         bitcask::Store& store);
   bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
-  void buffer_key_records(bitcask::Store& store);
-  bool write_records(Instant now, bitcask::Store& store, bitcask::Output out);
+  void buffer_key_records(const bitcask::Records& records, bitcask::Store& store);
+  void track_lost_value(const SnapshotKeyRecord& received, const bitcask::Records& records);
+  bool write_records(Instant now, const bitcask::Records& records, bitcask::Store& store,
+                     bitcask::Output out);
 
   u64 file_bytes_;
   InstallCheckpoint install_progress_;
@@ -100,13 +104,15 @@ class SnapshotReceiver {
   std::vector<std::byte> state_;
   bitcask::Keydir keys_;  // keys received since the last hint file
   bitcask::Keydir received_expiries_;
+  bitcask::Keydir endangered_keys_;  // this node has their values, and the sender has lost them
   bitcask::FileWriter file_;
   std::vector<std::byte> record_write_buffer_;  // write buffer for `file_`
   bitcask::HintFileWriter hint_;
   Instant retry_at_ = kNever;  // when to retry after running out of space
   SNOWFLK_STATE(file_bytes_, install_progress_, receive_stage_, write_stage_, next_chunk_number_,
                 chunk_data_, chunk_bytes_consumed_, state_pieces_, state_, keys_,
-                received_expiries_, file_, record_write_buffer_, hint_, retry_at_);
+                received_expiries_, endangered_keys_, file_, record_write_buffer_, hint_,
+                retry_at_);
 };
 
 }  // namespace snowflk::node

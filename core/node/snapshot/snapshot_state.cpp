@@ -21,13 +21,19 @@ struct EncodedSnapshotExtension {
                  sessions);
 };
 
+struct SavedClockLead {
+  static constexpr std::string_view kName = "saved_clock_lead";
+  i64 ms = 0;
+  SNOWFLK_FIELDS(SavedClockLead, ms);
+};
+
 }  // namespace
 
 void append_extension(const raft::Configured* configured, const DirectoryTable& table,
                       const machine::Sessions& sessions, const SavedExpiries& expiries,
-                      std::vector<std::byte>& out) {
+                      i64 clock_lead_ms, std::vector<std::byte>& out) {
   if (configured == nullptr && !table.has_membership_changed() &&
-      sessions.size() + expiries.count == 0) {
+      sessions.size() + expiries.count == 0 && clock_lead_ms == 0) {
     return;
   }
   std::vector<std::byte> configuration;
@@ -45,7 +51,8 @@ void append_extension(const raft::Configured* configured, const DirectoryTable& 
                                .members = members,
                                .sessions = saved_sessions},
       out);
-  if (expiries.count != 0) trace::encode(expiries, out);
+  if (expiries.count != 0 || clock_lead_ms != 0) trace::encode(expiries, out);
+  if (clock_lead_ms != 0) trace::encode(SavedClockLead{clock_lead_ms}, out);
 }
 
 std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, Bytes bytes) {
@@ -53,7 +60,10 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
   const auto encoded = trace::decode<EncodedSnapshotExtension>(bytes);
   const bool has_expiry_section = !bytes.empty();
   const auto expiries = has_expiry_section ? trace::decode<SavedExpiries>(bytes) : SavedExpiries{};
-  if (!expiries || has_expiry_section != (expiries->count != 0)) return std::nullopt;
+  const bool has_lead = expiries && !bytes.empty();
+  const auto lead = has_lead ? trace::decode<SavedClockLead>(bytes) : SavedClockLead{};
+  if (!lead || has_lead != (lead->ms > 0)) return std::nullopt;
+  if (!expiries || has_expiry_section != (expiries->count != 0 || has_lead)) return std::nullopt;
   if (!encoded || !bytes.empty() || encoded->configured > state.index) return std::nullopt;
   auto known_directories = bitcask::decode_known_directories(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
@@ -65,7 +75,8 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
                                         .as_of_term = encoded->as_of_term,
                                         .known_directories = *std::move(known_directories)},
                               .sessions = *std::move(sessions),
-                              .expiries = *expiries};
+                              .expiries = *expiries,
+                              .clock_lead_ms = lead->ms};
   if (encoded->configured == LogIndex{}) return extension;
   auto configuration = raft::Configuration::decode(encoded->configuration);
   if (!configuration) return std::nullopt;

@@ -5,7 +5,8 @@
 //   rest     = configured u64          the index of the last configuration; 0: there is none
 //            | configuration bytes | as_of_term u64 | members bytes    as in entries and ids files
 //            | sessions bytes          empty, or: bounds session*, ascending
-//            | time i64 | count u64    only with expiries: last applied timestamp, expiry count
+//            | time i64 | count u64    only with expiries or a lead: last timestamp, expiry count
+//            | clock_lead_ms i64       only if log time is ahead of Unix time
 //   session  = id u64 | sequence u64 | used_in u64 | used_at_ms i64 | reply bytes
 //              used_in, used_at_ms: index and timestamp of the session's last command
 #pragma once
@@ -39,7 +40,7 @@ struct SnapshotState {
                  terms, machine);
 };
 
-/// Trailer of the snapshot state, present if any key has an expiry.
+/// Trailer of the snapshot state, present if any key has an expiry or a clock lead follows.
 struct SavedExpiries {
   static constexpr std::string_view kName = "saved_deadlines";
   WallTime time{};  // timestamp of the last applied entry
@@ -53,11 +54,12 @@ struct SnapshotExtension {
   DirectoryTable table{};                        // empty unless the membership has changed
   machine::Sessions sessions{};
   SavedExpiries expiries{};
+  i64 clock_lead_ms = 0;  // see bitcask::ExpiryTable
 };
 /// Appends the encoding of a `SnapshotExtension`, if one is needed. `configured` may be null.
 void append_extension(const raft::Configured* configured, const DirectoryTable& table,
                       const machine::Sessions& sessions, const SavedExpiries& expiries,
-                      std::vector<std::byte>& out);
+                      i64 clock_lead_ms, std::vector<std::byte>& out);
 /// Decodes the `bytes` that follow `state`. Returns nullopt if they are malformed.
 std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, Bytes bytes);
 

@@ -76,7 +76,8 @@ class AnyMachine {
                      Answer& answer) = 0;
   /// Executes a read-only command. Returns false if `fields` does not decode.
   virtual bool read(std::size_t command, std::string_view fields, Answer& answer) const = 0;
-  /// Like read(), but also passes the `Context` of the last applied command.
+  /// Like read(), but also passes a `Context`: that of the last applied command, with the current
+  /// time.
   virtual bool read_at(std::size_t command, std::string_view fields, const Context& /*context*/,
                        Answer& answer) const {
     return read(command, fields, answer);
@@ -141,6 +142,7 @@ struct CommandShape {
   std::vector<FieldShape> fields;
   StoredAs stored = StoredAs::nothing;
   bool begins_span = false;  // starts a timeout, such as a lease, measured from Context::time
+  bool reads_time = false;   // a read that takes a Context
 };
 
 /// The schema and factory of a state machine type. Immutable, so threads may share it. Must live as

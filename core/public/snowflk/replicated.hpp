@@ -18,7 +18,8 @@
 // calls apply() and read() from one thread, so the state needs no locks.
 //
 // If a command throws a std::exception, its message becomes the error reply. Changes made before
-// the throw are not rolled back on any replica, so validate first and modify afterwards.
+// the throw are not rolled back, so validate first and modify afterwards. The simulator fails a
+// type whose command changes the state and then throws.
 //
 // A type may assert its invariants in `void check() const`, which throws on a violation. The
 // simulator calls it after each entry; a server never does (docs/build-on/TESTING.md).
@@ -223,8 +224,10 @@ CommandShape shape_of() {
   CommandShape shape;
   shape.name = command_name<Command>();
   if constexpr (HasHelp<Command>) shape.help = Command::help;
+  shape.begins_span = AppliesInContext<State, Command>;
   if constexpr (HasSpan<Command>) shape.begins_span = Command::begins_span;
   shape.reads = kReads;
+  shape.reads_time = ReadsInContext<State, Command>;
   shape.fields = shapes_of_fields<Command>();
   return shape;
 }

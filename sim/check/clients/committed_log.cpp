@@ -1,13 +1,30 @@
 #include "sim/check/clients/committed_log.hpp"
 
+#include "core/base/hash.hpp"
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 
 namespace snowflk::sim {
 
+// The leader's own commands change no key of the model, so they count as no-ops.
+void CommittedLog::observe(const StepView& view) {
+  const auto make_no_op = [&](LogIndex index) -> CommittedEntry& {
+    set_payload_hash(index.value - 1, hash64(Bytes{}, 0));
+    return entries_[index.value - 1];
+  };
+  for_each_event(
+      view, [&](const node::Applied& applied) { record_if_first_apply(view, applied); },
+      [&](const node::ValueRestored& event) { make_no_op(event.index); },
+      [&](const node::ClockLeadRecorded& event) {
+        make_no_op(event.index).clock_lead_ms = event.lead_ms;
+      });
+}
+
 void CommittedLog::record_if_first_apply(const StepView& view, const node::Applied& applied) {
   if (applied.index.value != entries_.size() + 1) return;  // another node applied it before
+  const i64 clock_lead_ms = entries_.empty() ? 0 : entries_.back().clock_lead_ms;
   CommittedEntry& entry = entries_.emplace_back();
+  entry.clock_lead_ms = clock_lead_ms;
   entry.term = applied.term;
   entry.payload_hash = applied.payload_hash;
   entry.client_events = view.client_events;

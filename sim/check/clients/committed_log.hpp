@@ -18,14 +18,12 @@ struct CommittedEntry {
   WallTime time;          // timestamp assigned by the leader
   u16 version = 0;        // protocol version in effect at this entry
   Instant applied_at{};   // simulator time, unaffected by clock faults
+  i64 clock_lead_ms = 0;  // how far the log says that its time is ahead of Unix time
 };
 
 class CommittedLog {
  public:
-  void observe(const StepView& view) {
-    for_each_event(view,
-                   [&](const node::Applied& applied) { record_if_first_apply(view, applied); });
-  }
+  void observe(const StepView& view);
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
   /// Overrides the payload hash of entries()[position], e.g. to treat that entry as a no-op.

@@ -88,6 +88,8 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
         is_client_command && !payload_classes_[class_index].command.reads_only() ? class_index
                                                                                  : kNoClass);
     entry_timestamps_.push_back(entry.time.value);
+    clock_leads_.push_back(entry.clock_lead_ms);
+    model_.set_clock_lead(entry.clock_lead_ms);
     if (entry.version >= kv::WatchTable::kExactTrackingMinVersion) {
       model_.set_exact_watch_limit(log.bounds().changed_keys_max);
     }
@@ -130,6 +132,7 @@ class LogReplay::KeyspaceAtIndex final : public ModelKeyspace {
   [[nodiscard]] std::optional<i64> time() const override {
     return replay_.entry_timestamps_[entries_];
   }
+  [[nodiscard]] i64 clock_lead() const override { return replay_.clock_leads_[entries_]; }
   [[nodiscard]] std::optional<u64> index() const override { return entries_; }
   void put(std::string_view, std::string_view, i64) override { SNOWFLK_ASSERT(false); }
   void erase(std::string_view) override { SNOWFLK_ASSERT(false); }

@@ -80,6 +80,7 @@ class LogReplay {
   /// logged, so a SET with and without it share one entry in `payload_classes_`.
   HashIndex keep_ttl_hashes_;
   std::vector<i64> entry_timestamps_{0};
+  std::vector<i64> clock_leads_{0};
   std::vector<std::string> preloaded_values_;
   std::vector<std::string_view> words_;  // scratch: the arguments of one operation
   std::vector<std::byte> scratch_;       // scratch: `words_` encoded as a payload

@@ -109,7 +109,8 @@ std::string TypedReplay::apply_next(State& state) const {
   const auto call = typed::decode_call(type_, payload_classes_[class_by_entry_[entry]].payload);
   if (!call) return as_resp(std::vector{std::byte{1}});  // admin command; the reply is OK
   std::vector<std::byte> reply;
-  const bool succeeded = typed::apply(*state.machine, *call, context, reply, service_.running());
+  const bool succeeded = typed::apply(*state.machine, *call, context, entries_[entry].version,
+                                      reply, service_.running());
   SNOWFLK_ASSERT(succeeded);  // The same type encoded this command, so it must decode.
   return as_resp(reply);
 }
@@ -127,7 +128,8 @@ void TypedReplay::append_read_reply(const Read& read, u64 entries, std::string& 
   SNOWFLK_ASSERT(call.has_value());
   std::vector<std::byte> bytes;
   state_after(entries);
-  const bool succeeded = typed::read(*cursor_.machine, *call, bytes, service_.running());
+  const WallTime time = entries == 0 ? WallTime{} : entries_[entries - 1].time;
+  const bool succeeded = typed::read(*cursor_.machine, *call, time, bytes, service_.running());
   SNOWFLK_ASSERT(succeeded);
   reply += as_resp(bytes);
 }

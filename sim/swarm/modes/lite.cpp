@@ -12,6 +12,7 @@ void draw_lite_mode_world(u32 generator, WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
   if (generator >= 9) options.node.minor = kBaseProtocolVersion;
   if (generator >= 13) options.node.minor = 6;
+  if (generator == kGeneratorVersion) options.node.minor = wire::kProtocolVersion;
   options.node.records_log_end = generator >= 14;
   constexpr u32 kWeightedClusterSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kWeightedClusterSizes[prng.below(std::size(kWeightedClusterSizes))];

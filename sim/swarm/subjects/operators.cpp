@@ -104,9 +104,10 @@ void draw_older_protocol(GeneratorState& state) {
   if (!keeps_old_version) state.options.node.minor = kBaseProtocolVersion;
 }
 
-void draw_protocol_v6(GeneratorState& state) {
+void draw_newest_protocol(GeneratorState& state) {
   NodeSettings& node = state.options.node;
-  if (state.sample_enabled() && node.minor == kBaseProtocolVersion) node.minor = 6;
+  if (!state.sample_enabled() || node.minor != kBaseProtocolVersion) return;
+  node.minor = state.generator == kGeneratorVersion ? wire::kProtocolVersion : 6;
 }
 
 /// An operator restarts one healthy node after another, as for an upgrade.

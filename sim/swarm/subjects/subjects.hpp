@@ -81,7 +81,7 @@ void draw_mistaken_replacements(GeneratorState& state);
 void draw_upgrades(GeneratorState& state);
 void draw_older_initial_version(GeneratorState& state);
 void draw_older_protocol(GeneratorState& state);
-void draw_protocol_v6(GeneratorState& state);
+void draw_newest_protocol(GeneratorState& state);
 void do_rolling_restarts(Prng prng, WorldOptions& options);
 void mix_versions(Prng prng, WorldOptions& options);
 void lose_metadata(Prng prng, WorldOptions& options);

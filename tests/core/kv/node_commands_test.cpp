@@ -44,7 +44,7 @@ TEST_CASE("the changes of a command are decoded as they were given") {
                                    "remove", "1", "address", "2", "host:2"});
   const auto decoded = machine::decode_node_command(command.value());
   REQUIRE(decoded.has_value());
-  const auto changes = machine::decode_changes(decoded->changes).value();
+  const auto changes = machine::decode_changes(decoded->body).value();
   REQUIRE(changes.size() == 4);
   CHECK((changes[0].verb == machine::MemberVerb::add && changes[0].directory == 77));
   CHECK((changes[1].verb == machine::MemberVerb::promote && changes[1].member == NodeId{5}));

@@ -94,6 +94,9 @@ class BenchCluster {
   Host& host(u32 node) { return hosts_.at(node - 1); }
   node::Node& node(u32 node) { return *host(node).node; }
 
+  /// The true wall clock time.
+  [[nodiscard]] WallTime wall() const { return now_.wall; }
+
   /// Restarts the node on the same disk. Pending disk operations are lost.
   void boot(u32 node);
   /// Like boot(), but also reconnects the node to its peers.

@@ -25,8 +25,8 @@ struct Running5 {
     REQUIRE(decoded);
     std::vector<std::byte> reply;
     const bool reads = type_of<State>().commands()[decoded->command].reads;
-    const bool done = reads ? read(state, *decoded, reply, nullptr)
-                            : apply(state, *decoded, Context::at(++index, 0), reply, nullptr);
+    const bool done = reads ? read(state, *decoded, WallTime{}, reply, nullptr)
+                            : apply(state, *decoded, Context::at(++index, 0), 5, reply, nullptr);
     if (!done) return "skipped";
     std::vector<std::byte> resp;
     REQUIRE(machine::write_resp(reply, wire::Protocol::resp2, resp));

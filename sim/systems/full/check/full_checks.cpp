@@ -22,6 +22,7 @@
 #include "sim/systems/full/check/node/timestamp_pace.hpp"
 #include "sim/systems/full/check/node/within_limits.hpp"
 #include "sim/systems/full/check/state/divergence_contained.hpp"
+#include "sim/systems/full/check/state/keeps_intact_values.hpp"
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 #include "sim/systems/full/check/state/no_early_expiry.hpp"
 #include "sim/systems/full/check/state/no_false_alarms.hpp"
@@ -107,6 +108,7 @@ class FullChecks final : public CoreRaftChecks {
   TimestampRateChecker timestamp_rate_checker_;
   NoEarlyExpiry no_early_expiry_;
   UserStateEqualityChecker user_state_checker_;
+  KeepsIntactValues keeps_intact_values_;
   StateDigest state_digest_;
   MonotonicTimestamps monotonic_timestamps_;
   DamageRecord damage_;
@@ -155,6 +157,7 @@ void FullChecks::check_events(const StepView& view) {
   check_raft_safety_properties(view);
   damage_.observe(view);
   record_finding(user_state_checker_.observe(view));
+  record_finding(keeps_intact_values_.observe(view));
   record_finding(state_digest_.observe(view));
   record_finding(monotonic_timestamps_.observe(view));
   record_finding(check_contradictions(view));
@@ -276,6 +279,8 @@ void FullChecks::compare_states(const World& world, const SessionlessRun& sessio
   record_finding(compare_typed_states(world, sessionless_run));
   if (service.type()->has_check()) checked().note("invariant");
   if (!violation()) record_finding(check_user_invariant(sessionless_run, service));
+  checked().note("errors_change_nothing");
+  if (!violation()) record_finding(check_errors_change_nothing(sessionless_run, service));
 }
 
 /// Compares each running node's keydir with the reference model. Visits the nodes in order of

@@ -116,21 +116,30 @@ TEST_CASE("a follower whose state differs does not participate, also after a res
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}).starts_with("-MISCONF the state of this node"));
 }
 
-TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing is overwritten") {
+TEST_CASE("an outvoted leader stops answering, transfers leadership, and is rebuilt") {
   AuditFixture at;
   at.diverge(at.leader);
-  at.cluster.run(kRound);
-  for (const u32 id : {1U, 2U, 3U}) {
-    CHECK(at.agreement(id) == Agreement::leader_differs);
-    CHECK(at.cluster.ask(id, {"GET", "k"}) == bulk(id == at.leader ? "wrong" : "right"));
-  }
-  // Under a new leader, the majority identifies it as diverged.
-  at.cluster.host(at.leader).cut_off = true;
-  at.cluster.run(seconds(1));
-  at.cluster.host(at.leader).cut_off = false;
+  REQUIRE(at.until(kRound, [&] { return at.agreement(at.leader) == Agreement::leader_differs; }));
+  CHECK(at.cluster.ask(at.leader, {"GET", "k"}).starts_with("-MISCONF the state of this node"));
+  at.cluster.run(milliseconds(20));  // Far less than an election timeout.
+  const NodeId next = at.cluster.node(at.third).raft()->leader();
+  CHECK((next == NodeId{at.follower} || next == NodeId{at.third}));
   at.cluster.run(kRound * 2);
-  CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
-  CHECK(at.agreement(at.third) == Agreement::all);
+  for (const u32 id : {1U, 2U, 3U}) {
+    CHECK(at.cluster.ask(id, {"GET", "k"}) == bulk("right"));
+    CHECK(at.agreement(id) == Agreement::all);
+    CHECK(events_of<node::SnapshotReceived>(at.cluster.host(id)) == (id == at.leader ? 1 : 0));
+  }
+}
+
+TEST_CASE("a follower that is outvoted together with its leader is rebuilt too") {
+  AuditFixture at{5};
+  at.diverge(at.leader);
+  at.diverge(at.follower);
+  REQUIRE(at.until(kRound, [&] { return at.agreement(at.leader) == Agreement::leader_differs; }));
+  CHECK(at.cluster.ask(at.follower, {"GET", "k"}).starts_with("-MISCONF the state of this node"));
+  at.cluster.run(kRound * 3);
+  for (u32 id = 1; id <= 5; ++id) CHECK(at.cluster.ask(id, {"GET", "k"}) == bulk("right"));
 }
 
 TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
@@ -226,24 +235,27 @@ TEST_CASE("a persisted suspicion of divergence clears when a majority agrees on 
 
 TEST_CASE("a suspected divergence persists while the store grows, and while members miss rounds") {
   AuditFixture at;
+  at.cluster.host(at.third).loses = wire::kFrameKindOf<wire::CompareRequest>;
   at.diverge(at.leader);
-  at.cluster.run(kRound);
-  const auto ends = [&] { return at.agreement(at.leader) != Agreement::leader_differs; };
-  REQUIRE(!ends());
+  const auto ends = [&] { return at.agreement(at.leader) != Agreement::no_majority; };
+  REQUIRE(at.until(kRound * 2, [&] { return !ends(); }));
   at.add_keys(7);
   CHECK(!at.until(kRound * 2, ends));
-  at.cluster.host(at.third).cut_off = true;
+  at.cluster.host(at.follower).loses = wire::kFrameKindOf<wire::CompareRequest>;
   CHECK(!at.until(kRound * 2, ends));
   CHECK(at.cluster.node(at.leader).comparison().is_state_suspect());
+  CHECK(at.cluster.node(at.leader).raft()->role() == raft::Role::leader);
 }
 
 TEST_CASE("a diverged former leader is audited on the affected keys when it returns") {
   AuditFixture at;
+  at.cluster.host(at.third).loses = wire::kFrameKindOf<wire::CompareRequest>;
   at.diverge(at.leader);
-  at.cluster.run(kRound);
+  at.cluster.run(kRound * 2);
   at.add_keys(15);
   at.cluster.run(kRound * 3);
   at.cluster.host(at.leader).cut_off = true;
+  at.cluster.host(at.third).loses = {};
   REQUIRE(at.until(kRound * 3, [&] { return at.agreement(at.third) == Agreement::all; }));
   at.cluster.run(kRound);
   at.cluster.host(at.leader).cut_off = false;
@@ -254,12 +266,14 @@ TEST_CASE("a diverged former leader is audited on the affected keys when it retu
 TEST_CASE("a divergence revealed by a reply persists after an election") {
   AuditFixture at;
   at.add_keys(31);
+  at.cluster.host(at.third).loses = wire::kFrameKindOf<wire::CompareRequest>;
   at.diverge(at.leader);
   REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "new", "NX", "GET"}) == bulk("wrong"));
   const auto doubts = [&] {
     return at.cluster.node(at.leader).directories().suspect_slice_midpoint() != 0;
   };
-  REQUIRE(at.until(kRound, doubts));
+  REQUIRE(at.until(kRound * 2, doubts));
+  at.cluster.host(at.third).loses = {};
   at.cluster.run(milliseconds(100));
 
   SECTION("the node restarts, and only one other answers") {

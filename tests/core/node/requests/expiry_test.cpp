@@ -60,6 +60,50 @@ TEST_CASE("log time follows only a majority of wall clocks, and never stops") {
   CHECK(cluster.left("k") == 97'000);
 }
 
+TEST_CASE("Unix times stay right after a majority's clocks have been ahead") {
+  constexpr i64 kDayMs = 86'400'000;
+  Three cluster;
+  for (const i64 offset_ms : {kDayMs, i64{0}}) {
+    for (const u32 id : {1U, 2U, 3U}) cluster.host(id).wall_offset_ms = offset_ms;
+    cluster.run(seconds(3));
+    REQUIRE(cluster.ask(cluster.leader, {"SET", "other", "1"}) == "+OK");
+  }
+  cluster.run(seconds(3));
+  const std::string deadline = std::to_string(cluster.wall().value + 60'000);
+  const auto check_deadline = [&](std::string_view key) {
+    CHECK(cluster.ask(cluster.follower, {"PEXPIRETIME", key}) == ":" + deadline);
+  };
+  REQUIRE(cluster.ask(cluster.follower, {"SET", "relative", "1", "PX", "60000"}) == "+OK");
+  check_deadline("relative");
+  REQUIRE(cluster.ask(cluster.follower, {"SET", "k", "1", "PXAT", deadline}) == "+OK");
+  CHECK(cluster.left("k") == 60'000);
+  check_deadline("k");
+  CHECK(cluster.ask(cluster.follower, {"PEXPIREAT", "other", "1000"}) == ":1");
+  CHECK(cluster.left("other") == -2);
+
+  cluster.snapshot(cluster.follower);
+  cluster.restart(cluster.follower);
+  cluster.run(seconds(1));
+  REQUIRE(cluster.ask(cluster.leader, {"SET", "later", "1", "PXAT", deadline}) == "+OK");
+  cluster.run(seconds(55));
+  CHECK(cluster.ask(cluster.follower, {"EXISTS", "k", "later"}) == ":2");
+  cluster.run(seconds(5));
+  CHECK(cluster.ask(cluster.follower, {"EXISTS", "k", "later"}) == ":0");
+  CHECK(events_of<node::ClockLeadRecorded>(cluster.host(cluster.leader)) == 1);
+}
+
+TEST_CASE("before protocol version 7, a Unix time is refused while log time is ahead") {
+  BenchCluster cluster{1, 64 << 10, [](Host& host) { host.options.version = 6; }};
+  cluster.elect();
+  for (const i64 offset_ms : {kYearsMs, i64{0}}) {
+    cluster.host(1).wall_offset_ms = offset_ms;
+    cluster.run(seconds(1));
+    REQUIRE(cluster.ask(1, {"SET", "k", "1"}) == "+OK");
+  }
+  CHECK(cluster.ask(1, {"EXPIREAT", "k", "3600"}).starts_with("-ERR the cluster's time is ahead"));
+  CHECK(cluster.ask(1, {"GET", "k"}) == bulk("1"));
+}
+
 TEST_CASE("clocks that are wrong one after the other are not a majority") {
   Three cluster;
   const u32 third = cluster.follower % 3 + 1;
@@ -153,7 +197,7 @@ TEST_CASE("a transaction that only reads appends no entry") {
 TEST_CASE("from protocol version 6 on, WATCH distinguishes the most recently changed keys") {
   BenchCluster cluster{3, 64 << 10, [](Host& host) {
                          host.options.bounds.changed_keys_max = 3;
-                         if (host.options.self.value == 3) host.options.version = 5;
+                         host.options.version = host.options.self.value == 3 ? 5 : 6;
                        }};
   const auto slot_of = [](const std::string& key) { return hash64(as_bytes(key), 0) % 16384; };
   std::string twin = "0";

@@ -9,7 +9,7 @@ namespace {
 std::vector<std::byte> bytes_of_rest(const SnapshotExtension& rest) {
   std::vector<std::byte> bytes;
   append_extension(rest.configured ? &*rest.configured : nullptr, rest.table, rest.sessions,
-                   rest.expiries, bytes);
+                   rest.expiries, rest.clock_lead_ms, bytes);
   return bytes;
 }
 

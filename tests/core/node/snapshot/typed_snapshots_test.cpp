@@ -18,7 +18,7 @@ struct Stock {
 };
 struct Tally {};
 
-// Three versions of one type.
+// Builds of one type.
 namespace shop_first {
 struct Shop {
   using commands = Commands<Stock, Tally>;
@@ -43,6 +43,16 @@ struct Shop {
   [[nodiscard]] i64 read(const Tally&) const { return deliveries; }
 };
 }  // namespace shop_swapped
+namespace shop_doubled {
+struct Shop {
+  using commands = Commands<Stock, Tally>;
+  i64 deliveries = 0;
+  i64 bytes = 0;
+  std::vector<std::string> shelves;
+  i64 apply(const Stock&) { return deliveries += 2; }
+  [[nodiscard]] i64 read(const Tally&) const { return deliveries; }
+};
+}  // namespace shop_doubled
 namespace shop_narrowed {
 struct Shop {
   using commands = Commands<Stock, Tally>;
@@ -131,6 +141,37 @@ class Shops {
   u64 requests_ = 0;
 };
 
+TEST_CASE("after a clean stop, a build with another apply() keeps the acknowledged results") {
+  const u32 nodes = GENERATE(1U, 3U);
+  Shops shops{nodes, wire::kProtocolVersion};
+  REQUIRE(shops.stock(2, 1) == 2);
+  // The followers stop with the third entry in their logs, before they hear that it is committed.
+  shops.cluster.host(shops.leader).after_step = [&] {
+    const raft::Raft* raft = shops.cluster.node(shops.leader).raft();
+    const bool is_committed = raft != nullptr && raft->commit_index() == raft->log().last_index();
+    for (u32 id = 1; id <= nodes && is_committed; ++id) {
+      shops.cluster.host(id).loses = wire::kFrameKindOf<raft::AppendEntries>;
+    }
+  };
+  REQUIRE(shops.ask(shops.leader, "stock", "g") == ":3");
+  shops.cluster.host(shops.leader).after_step = {};
+  for (u32 id = 1; id <= nodes; ++id) {
+    shops.cluster.host(id).loses = {};
+    if (id != shops.leader) shops.cluster.step(id, node::Stop{});
+  }
+  shops.cluster.run(milliseconds(100));
+  shops.cluster.step(shops.leader, node::Stop{});
+  shops.cluster.run(seconds(2));
+  for (u32 id = 1; id <= nodes; ++id) {
+    REQUIRE(shops.cluster.host(id).halts.size() == 1);
+    shops.cluster.host(id).options.type = service_of<shop_doubled::Shop>();
+  }
+  for (u32 id = 1; id <= nodes; ++id) shops.cluster.restart(id);
+  shops.cluster.elect();
+  for (u32 id = 1; id <= nodes; ++id) CHECK(shops.ask(id, "tally") == ":3");
+  CHECK(shops.ask(1, "stock", "g") == ":5");
+}
+
 TEST_CASE("a replica whose fields differ is rebuilt, although it has given the same replies") {
   Shops shops{3, wire::kProtocolVersion};
   shops.restart_as<shop_swapped::Shop>(shops.other);  // Its apply() fills no shelves.
@@ -143,7 +184,7 @@ TEST_CASE("a replica whose fields differ is rebuilt, although it has given the s
 }
 
 TEST_CASE("a replica that has started from a snapshot meets the bound where the others do") {
-  Shops shops{3, 5, 40'000};
+  Shops shops{3, 6, 40'000};
   int taken = shops.stock(13, 1000);
   shops.take_snapshot(shops.other);
   shops.restart_as<shop_first::Shop>(shops.other);
@@ -200,7 +241,7 @@ TEST_CASE("a large state is in one hint, however many snapshots were taken") {
 }
 
 TEST_CASE("chunks of two different states are never combined") {
-  Shops shops{3, 5};
+  Shops shops{3, 6};
   shops.cluster.host(shops.other).cut_off = true;
   const auto send = [&](u64 number, u64 hash) {
     const Term term = shops.cluster.node(shops.leader).raft()->hard_state().current_term;
@@ -258,7 +299,7 @@ TEST_CASE("a snapshot of protocol version 4 is read by position, and the upgrade
 }
 
 TEST_CASE("a snapshot install of other fields is refused, and the follower keeps its data") {
-  Shops shops{3, 5};
+  Shops shops{3, 6};
   shops.force_snapshot_transfers(8, 200'000);
   shops.restart_as<shop_narrowed::Shop>(shops.other);
   const node::Node& follower = shops.cluster.node(shops.other);

@@ -57,6 +57,11 @@ Finding DivergenceContained::observe(const Host& host, const StepView& view) {
       std::ranges::any_of(view.sends, is_snapshot_chunk)) {
     return divergence_violation(view, "sends a snapshot, though its own state may be wrong");
   }
+  if (const node::ComparisonResult& result = node.comparison().result();
+      view.raft != nullptr && result.agreement != node::Agreement::no_majority &&
+      std::ranges::count(result.differing, view.node) != 0) {
+    return divergence_violation(view, "keeps serving, though its state differs from a majority's");
+  }
   if (now.is_suspect && view.raft != nullptr && !node.comparison().is_state_suspect()) {
     return divergence_violation(view, "trusts its state, which its directory records as suspect");
   }

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "core/typed/reply_encoder.hpp"
 #include "sim/base/text/command_text.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/check/clients/typed_replay.hpp"
+#include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -38,6 +40,30 @@ Finding check_user_invariant(const SessionlessRun& sessionless_run, const kv::Se
     if (!rule) continue;
     return violation_of("invariant", fmt::format("{}::check() fails {}: {}", service.name(),
                                                  position_text, rule->substr(0, kRuleBytesMax)));
+  }
+  return std::nullopt;
+}
+
+Finding check_errors_change_nothing(const SessionlessRun& sessionless_run,
+                                    const kv::Service& service) {
+  TypedReplay replay{sessionless_run.history(), service, TypedReplay::ReloadMode::without_reloads};
+  for (u64 entry = 0; entry < sessionless_run.log().entries().size(); ++entry) {
+    if (!replay.advance_to(sessionless_run.log(), entry + 1)) {
+      return std::nullopt;  // The history checker reports the unknown entry.
+    }
+    const std::string& reply = replay.reply(entry);
+    if (!reply.starts_with('-') || reply.contains(typed::kReplyTooLargeText)) continue;
+    std::string before;
+    std::string after;
+    replay.state_after(entry).save(before);
+    replay.state_after(entry + 1).save(after);
+    if (before == after) continue;
+    return violation_of(
+        "errors_change_nothing",
+        fmt::format("the state of {} has changed {}, although apply() threw {}. Changes are not "
+                    "rolled back: validate the command before changing anything",
+                    service.name(), describe_log_position(replay, service, entry + 1),
+                    reply_text(reply)));
   }
   return std::nullopt;
 }

@@ -1,0 +1,50 @@
+// A real node whose state differs from the majority's is rebuilt, and keeps a copy of its files.
+#include <atomic>
+#include <deque>
+#include <filesystem>
+
+#include "tests/catch.hpp"
+#include "tests/cluster/nodes.hpp"
+
+namespace snowflk::real::test::outvoted_test {
+namespace {
+
+struct Charge {};
+struct Total {};
+/// The first replica that applies a command charges another fee.
+struct Fees {
+  using commands = Commands<Charge, Total>;
+  std::int64_t total = 0;
+  void apply(const Charge&) {
+    static std::atomic<bool> is_first{true};
+    total += is_first.exchange(false) ? 1000 : 7;
+  }
+  [[nodiscard]] std::int64_t read(const Total&) const { return total; }
+};
+
+TEST_CASE("an outvoted node keeps its files as a backup before it is rebuilt") {
+  const TemporaryDirectory directory;
+  std::vector<NodeConfig> configs = local_cluster(3, directory.path());
+  std::deque<Node<Fees>> nodes;
+  for (NodeConfig& config : configs) {
+    config.patience = inside::kLong;
+    nodes.emplace_back(config);
+  }
+  nodes[0].submit(Charge{}).get();
+  for (Node<Fees>& node : nodes) {
+    REQUIRE(inside::soon([&] { return node.read(Total{}).get() == 7; }));
+  }
+
+  std::vector<std::string> copies;
+  for (const NodeConfig& config : configs) {
+    const std::string path = std::filesystem::path{config.data_dir} / "diverged";
+    if (std::filesystem::exists(path)) copies.push_back(path);
+  }
+  REQUIRE(copies.size() == 1);
+  const std::string restore = program() + " restore " + copies[0] + " " + directory.path() +
+                              "/restored --cluster-id 99 --node-id 1 --members 1 >/dev/null";
+  CHECK(std::system(restore.c_str()) == 0);
+}
+
+}  // namespace
+}  // namespace snowflk::real::test::outvoted_test
