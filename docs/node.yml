@@ -1,6 +1,7 @@
 # Configuration for one node of a three-node cluster. `snowflk help serve` lists all settings.
 # First start:  snowflk serve --config node.yml --bootstrap  (or systemctl start snowflk-bootstrap)
 # Later starts: snowflk serve --config node.yml              (or systemctl start snowflk)
+# Addresses beyond loopback also need users_file and the tls_ files: see OPERATIONS.md.
 cluster_id: 1
 node_id: 1
 peers:

@@ -79,24 +79,4 @@ std::string Secrets::summary(const Config& config) const {
   return tls ? text + "a certificate that expires at " + utc_text(certificate_expiry) + "Z" : text;
 }
 
-std::vector<std::string> exposure_warnings(ExposedPorts exposed_ports, const Config& config,
-                                           const Users& users) {
-  std::vector<std::string> warnings;
-  const auto warn = [&](std::string_view port, std::string_view problem) {
-    warnings.push_back(
-        fmt::format("other machines can reach the port for {}, and {}", port, problem));
-  };
-  if (exposed_ports.clients && users.anonymous() && config.tls_clients != TlsMode::mutual) {
-    warn("clients", config.users_file.empty() ? "it needs no password: set users_file"
-                                              : "the default user needs no password");
-  } else if (exposed_ports.clients && !requires_tls(config.tls_clients)) {
-    warn("clients", "passwords may reach it unencrypted: set tls_cert, and tls_clients to on");
-  }
-  if (exposed_ports.peers && !requires_tls(config.tls_peers)) {
-    warn("peers", "anybody who connects can act as a member: set tls_cert, and tls_peers to on");
-  }
-  if (exposed_ports.metrics) warn("metrics", "it needs no password. It shows no keys or values");
-  return warnings;
-}
-
 }  // namespace snowflk::real

@@ -4,7 +4,6 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "real/access/tls.hpp"
 #include "real/access/users.hpp"
@@ -22,15 +21,5 @@ struct Secrets {
   /// configured.
   [[nodiscard]] std::string summary(const Config& config) const;
 };
-
-/// The ports that other machines can reach.
-struct ExposedPorts {
-  bool clients = false;
-  bool peers = false;
-  bool metrics = false;
-};
-/// Returns a warning for each reachable port that lacks authentication or encryption.
-std::vector<std::string> exposure_warnings(ExposedPorts exposed_ports, const Config& config,
-                                           const Users& users);
 
 }  // namespace snowflk::real

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdlib>
 
 namespace snowflk::real {
 namespace {
@@ -45,6 +46,13 @@ constexpr std::array kKeys{
         [](Config& c) -> SettingValueRef { return &c.tls_clients; }},
     Key{"tls_peers", "mutual TLS between peers: off, optional or on",
         [](Config& c) -> SettingValueRef { return &c.tls_peers; }},
+    Key{"allow_unprotected",
+        "the ports that other machines may reach without a login or peer TLS: none, clients, peers "
+        "or all",
+        [](Config& c) -> SettingValueRef { return &c.allow_unprotected; }},
+    Key{"allow_weaker",
+        "whether to start with less protection than before, or than another member has: on or off",
+        [](Config& c) -> SettingValueRef { return &c.allow_weaker; }},
     Key{"election_timeout_min", "the lower bound of the randomized election timeout",
         [](Config& c) -> SettingValueRef { return &c.options.election_timeout_min; }},
     Key{"election_timeout_max", "the upper bound of the randomized election timeout",
@@ -133,6 +141,17 @@ Result<void> set_with_origin(Config& config, const Key& key, std::string_view te
     return fail(origin + ": " + std::string{key.name} + ": " + result.error().text);
   }
   config.origins.insert_or_assign(std::string{key.name}, origin);
+  return {};
+}
+
+Result<void> read_environment(Config& config) {
+  for (const Key& key : keys()) {
+    const std::string variable = env_variable_of(key);
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
+    const char* text = std::getenv(variable.c_str());
+    if (text == nullptr) continue;
+    if (auto result = set_with_origin(config, key, text, variable); !result) return result;
+  }
   return {};
 }
 

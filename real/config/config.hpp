@@ -20,6 +20,11 @@
 
 namespace snowflk::real {
 
+/// Whether `host` is an IP address rather than a name to resolve.
+bool is_ip_address(const std::string& host);
+/// Whether `host` is an IP address in its usual notation, or has the form of a host name.
+bool is_valid_host(const std::string& host);
+
 struct Address {
   std::string host;
   u16 port = 0;
@@ -27,10 +32,13 @@ struct Address {
   /// Whether this is the wildcard address. Neither this nor is_loopback() resolves names.
   [[nodiscard]] bool is_wildcard() const { return host == "0.0.0.0" || host == "::"; }
   [[nodiscard]] bool is_loopback() const {
-    return host == "localhost" || host == "::1" || host.starts_with("127.");
+    return host == "localhost" || host == "::1" ||
+           (host.starts_with("127.") && is_ip_address(host));
   }
   /// Whether another node can connect to this address.
-  [[nodiscard]] bool is_dialable() const { return is_set() && !is_wildcard() && port != 0; }
+  [[nodiscard]] bool is_dialable() const {
+    return is_valid_host(host) && !is_wildcard() && port != 0;
+  }
   friend bool operator==(const Address&, const Address&) = default;
 };
 
@@ -43,9 +51,7 @@ struct Member {
 };
 
 inline constexpr std::size_t kHostBytesMax = 255;
-/// Whether `host` is an IP address rather than a name to resolve.
-bool is_ip_address(const std::string& host);
-/// Reads "host:port".
+/// Reads "host:port". Accepts any visible host, because the log may hold one that is not valid.
 Result<Address> parse_address(std::string_view text);
 std::string text_of(const Address& address);
 /// Parses "host:port" or "host:port@host:port": a peer address and an optional client address.
@@ -113,6 +119,9 @@ struct Config {
   TlsFiles tls;
   TlsMode tls_clients = TlsMode::off;
   TlsMode tls_peers = TlsMode::off;
+  /// The ports that may be open to other machines: "none", "clients", "peers" or "all".
+  std::string allow_unprotected = "none";
+  bool allow_weaker = false;  // accept less protection than this node or its members had so far
   std::string join_user = "default";
   std::string join_password_file;
   std::string data_dir;
@@ -123,7 +132,7 @@ struct Config {
   u64 journal_bytes = 64ULL << 20;
   std::string sentinel_name = "snowflk";
   bool close_without_leader = false;  // close client connections while there is no leader
-  bool cut_signals = true;  // SIGUSR1 partitions the node from its peers, and SIGUSR2 heals it
+  bool cut_signals = false;  // SIGUSR1 partitions the node from its peers, and SIGUSR2 heals it
   u64 drift_ppm = options.drift_ppm_max;
   Limits limits;
   /// Where each explicitly set key came from, e.g. "node.yml:3:7" or "--node-id".
@@ -169,6 +178,8 @@ std::string show(const Config& config, const Key& key);
 std::string flag_of(const Key& key);
 std::string env_variable_of(const Key& key);
 
+/// Sets the keys whose environment variables exist.
+Result<void> read_environment(Config& config);
 /// Sets the keys that the YAML `text` gives. Errors have the form "NAME:LINE:COLUMN: message".
 Result<void> read_yaml(Config& config, const std::string& text, std::string_view name);
 /// Like read_yaml(), for the file at `path`.
@@ -182,9 +193,6 @@ Result<std::string_view> without_byte_order_mark(std::string_view text, const st
 
 /// This node's advertised peer and client addresses.
 Member own_addresses(const Config& config);
-
-/// Whether `host` appears in this node's entry in `peers`.
-bool is_own_host(const Config& config, const std::string& host);
 
 /// The TLS part of `finalize_config`. A joining node needs it before it has discovered its cluster.
 Result<void> finalize_tls_config(Config& config);

@@ -1,6 +1,8 @@
 // Derives the missing values of a configuration, and checks all values by a table of rules.
 //
 // A rule says which values it expects. check_rules() adds the origin of the wrong value.
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
@@ -22,6 +24,7 @@ namespace {
 
 constexpr std::array<std::string_view, 6> kLogLevels{"trace", "debug", "info",
                                                      "warn",  "error", "off"};
+constexpr std::array<std::string_view, 4> kPortSets{"none", "clients", "peers", "all"};
 constexpr u64 kBlockBytes = 4096;
 constexpr u64 kSegmentBytesMin = 64ULL << 10;
 constexpr u64 kBufferBytesMin = 64ULL << 10;
@@ -77,6 +80,42 @@ RuleError validate_peers(const Config& config) {
   return std::nullopt;
 }
 
+/// A node's own address may be a wildcard, because it is also the default for listen_peers.
+RuleError validate_members_are_reachable(const Config& config) {
+  const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
+  const bool listens_on_loopback =
+      self != config.peers.end() && self->address.is_loopback() && !config.listen_peers.is_set();
+  for (const Member& member : config.peers) {
+    if (member.id == config.options.self) continue;
+    for (const Address& address : {member.address, member.clients}) {
+      if (!address.is_set() || address.is_dialable()) continue;
+      return fmt::format("nobody can connect to member {} at {}: give the address of its machine",
+                         member.id.value, text_of(address));
+    }
+    if (listens_on_loopback && is_ip_address(member.address.host) &&
+        !member.address.is_loopback()) {
+      return fmt::format(
+          "member {} at {} cannot connect to this node at {}: give the address of this machine, or "
+          "set listen_peers",
+          member.id.value, text_of(member.address), text_of(self->address));
+    }
+  }
+  return std::nullopt;
+}
+
+RuleError validate_join(const Config& config) {
+  const bool is_peer_port = std::ranges::count(config.peers, config.join, &Member::address) != 0;
+  return expect(!config.join.is_set() || (config.join.is_dialable() && !is_peer_port),
+                "the address where a member serves clients");
+}
+
+/// The node would create a file with such a name. One that exists is never abandoned.
+RuleError validate_new_path(const std::string& path) {
+  const bool needs_shell = path.starts_with('~') || path.starts_with('$') || path.contains("${");
+  return expect(!needs_shell || ::access(path.c_str(), F_OK) == 0,
+                "a path without ~ or variables, which only a shell expands");
+}
+
 RuleError validate_node_id(const Config& config) {
   if (config.options.self.nobody()) return "expected a positive integer";
   if (!config.founders.empty()) return std::nullopt;
@@ -122,6 +161,12 @@ std::vector<Rule> evaluate_rules(const Config& config) {
       {"cluster_id", expect(options.cluster.value != 0, "a positive integer")},
       {"peers", validate_peers(config)},
       {"node_id", validate_node_id(config)},
+      {"peers", validate_members_are_reachable(config)},
+      {"join", validate_join(config)},
+      {"data_dir", validate_new_path(config.data_dir)},
+      {"journal", validate_new_path(config.journal)},
+      {"allow_unprotected", expect(std::ranges::count(kPortSets, config.allow_unprotected) != 0,
+                                   "none, clients, peers or all")},
       {"log_level", validate_log_level(config)},
       {"sentinel_name",
        expect(!config.sentinel_name.empty() && is_visible_ascii(config.sentinel_name), "one word")},
@@ -216,6 +261,31 @@ void fill_in_addresses(Config& config) {
   }
 }
 
+bool addresses_overlap(const Address& a, const Address& b) {
+  if (!a.is_set() || !b.is_set() || a.port == 0 || a.port != b.port) return false;
+  const std::vector<std::string> hosts = hosts_of(a);
+  return a.is_wildcard() || b.is_wildcard() ||
+         std::ranges::find_first_of(hosts, hosts_of(b)) != hosts.end();
+}
+
+Result<void> check_listen_addresses(const Config& config) {
+  const Address& clients = config.listen_clients;
+  const Address& peers = config.listen_peers;
+  const Address& metrics = config.listen_metrics;
+  if (!peers.is_set()) {
+    return fail("listen_peers is missing: set it to the address where peers connect");
+  }
+  if (addresses_overlap(clients, peers)) {
+    return fail("listen_clients needs a port of its own, but " + text_of(clients) +
+                " is the peer address");
+  }
+  if (addresses_overlap(metrics, clients) || addresses_overlap(metrics, peers)) {
+    return fail("listen_metrics needs a port of its own, but " + text_of(metrics) +
+                " is the client or peer address");
+  }
+  return {};
+}
+
 }  // namespace
 
 Member own_addresses(const Config& config) {
@@ -230,11 +300,6 @@ Member own_addresses(const Config& config) {
     own.clients = clients;
   }
   return own;
-}
-
-bool is_own_host(const Config& config, const std::string& host) {
-  const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
-  return self != config.peers.end() && (self->address.host == host || self->clients.host == host);
 }
 
 Result<void> finalize_tls_config(Config& config) {
@@ -273,14 +338,7 @@ Result<void> finalize_config(Config& config) {
     for (const auto& member : config.peers) config.options.voters.push_back(member.id);
   }
   fill_in_addresses(config);
-  if (!config.listen_peers.is_set()) {
-    return fail("listen_peers is missing: set it to the address where peers connect");
-  }
-  const Address& metrics = config.listen_metrics;
-  if (metrics.port != 0 && (metrics == config.listen_clients || metrics == config.listen_peers)) {
-    return fail("listen_metrics needs a port of its own, but " + text_of(metrics) +
-                " is the client or peer address");
-  }
+  if (auto checked = check_listen_addresses(config); !checked) return checked;
   // The core checks its own options too.
   if (const auto why = node::invalid(config.options)) return fail(*why);
   return {};

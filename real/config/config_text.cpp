@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 #include "core/base/describe.hpp"
 #include "core/base/quantity.hpp"
@@ -70,6 +71,18 @@ std::string size_text(u64 value) {
   return std::to_string(value / unit->factor) + std::string{unit->name};
 }
 
+Result<void> check_host(const Address& address) {
+  if (!address.is_set() || is_valid_host(address.host)) return {};
+  return value_error("a host name or an IP address before the port", text_of(address));
+}
+
+Result<Address> parse_valid_address(std::string_view text) {
+  auto address = parse_address(text);
+  if (!address) return address;
+  if (auto checked = check_host(*address); !checked) return std::unexpected{checked.error()};
+  return address;
+}
+
 Result<Member> parse_member(std::string_view text) {
   const auto equals_pos = text.find('=');
   const NodeId id{parse_int<u32>(text.substr(0, equals_pos)).value_or(0)};
@@ -84,6 +97,9 @@ Result<std::vector<Member>> parse_members(std::string_view text) {
   while (!text.empty()) {
     auto member = parse_member(trim_whitespace(take_field(text, ',')));
     if (!member) return std::unexpected{member.error()};
+    for (const Address& address : {member->address, member->clients}) {
+      if (auto checked = check_host(address); !checked) return std::unexpected{checked.error()};
+    }
     members.push_back(std::move(*member));
   }
   return members;
@@ -128,6 +144,20 @@ bool is_ip_address(const std::string& host) {
          ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
+bool is_valid_host(const std::string& host) {
+  // An IPv6 address may name its interface, as in fe80::1%eth0.
+  if (host.contains(':')) return is_ip_address(host.substr(0, host.find('%')));
+  if (is_ip_address(host)) return true;
+  // The resolver would take 0 for 0.0.0.0, 10.1 for 10.0.0.1 and 010.0.0.1 for 8.0.0.1.
+  in_addr number{};
+  if (::inet_aton(host.c_str(), &number) != 0) return false;
+  const auto is_name_char = [](unsigned char c) {
+    return c < 128 && (std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_');
+  };
+  return std::ranges::all_of(host, is_name_char) && !host.starts_with('.') &&
+         !host.contains("..") && host.find_first_not_of("0123456789.") != std::string::npos;
+}
+
 Result<Address> parse_address(std::string_view text) {
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos || colon == 0) {
@@ -164,21 +194,28 @@ std::string addresses_of(const Member& member) {
 }
 
 Result<void> set(Config& config, const Key& key, std::string_view text) {
-  const bool is_string = std::holds_alternative<std::string*>(key.slot(config));
+  const SettingValueRef value = key.slot(config);
+  const bool has_addresses = std::holds_alternative<Address*>(value) ||
+                             std::holds_alternative<std::vector<Member>*>(value);
+  // A URL is not quoted, because it may hold a password.
+  if (has_addresses && text.contains("://")) {
+    return fail("expected host:port such as 127.0.0.1:7001, found a URL");
+  }
+  const bool is_string = std::holds_alternative<std::string*>(value);
   text = is_string ? without_line_ending(text) : trim_whitespace(text);
   return std::visit(
       Overloaded{
           [&](ClusterId* id) { return assign(id->value, parse_count<u64>(text)); },
           [&](NodeId* id) { return assign(id->value, parse_count<u32>(text)); },
           [&](std::vector<Member>* members) { return assign(*members, parse_members(text)); },
-          [&](Address* address) { return assign(*address, parse_address(text)); },
+          [&](Address* address) { return assign(*address, parse_valid_address(text)); },
           [&](std::string* string) { return assign(*string, Result<std::string>{text}); },
           [&](Duration* duration) { return assign(*duration, parse_time(text)); },
           [&](ByteSizeValueRef slot) { return assign(*slot.bytes, parse_size(text)); },
           [&](CountValueRef slot) { return assign(*slot.count, parse_count<u64>(text)); },
           [&](TlsMode* mode) { return assign(*mode, parse_tls_mode(text)); },
           [&](bool* on) { return assign(*on, parse_on_off(text)); }},
-      key.slot(config));
+      value);
 }
 
 std::string show(const Config& config, const Key& key) {

@@ -1,52 +1,21 @@
 #include "real/disk/type_file.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <array>
-#include <cerrno>
-
 #include "core/kv/service.hpp"
 #include "core/node/node.hpp"
 #include "core/typed/description.hpp"
+#include "real/disk/small_file.hpp"
 
 namespace snowflk::real {
 
 Result<void> write_type(const Directory& directory, const std::string& text) {
-  const auto write_failure = [&] {
-    return fail_errno("write " + directory.path() + "/" + kTypeFile);
-  };
-  const std::string temp_name = std::string{kTypeFile} + ".new";
-  const Fd fd{::openat(directory.fd(), temp_name.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
-                       S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH)};
-  if (!fd.open()) return write_failure();
-  const ssize_t bytes_written = ::write(fd.get(), text.data(), text.size());
-  if (bytes_written != static_cast<ssize_t>(text.size()) || ::fsync(fd.get()) != 0) {
-    return write_failure();
-  }
-  if (::renameat(directory.fd(), temp_name.c_str(), directory.fd(), kTypeFile) != 0) {
-    return write_failure();
-  }
-  if (::fsync(directory.fd()) != 0) return write_failure();
-  return {};
+  return replace_small_file(directory, kTypeFile, text);
 }
 
 namespace {
 
 /// Returns the contents of TYPE, or an empty string if the file does not exist.
 Result<std::string> read_type_file(const std::string& directory) {
-  const std::string path = directory + "/" + kTypeFile;
-  const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  std::string text;
-  if (!fd.open() && errno == ENOENT) return text;
-  std::array<char, 4096> buffer{};
-  while (fd.open()) {
-    const ssize_t bytes_read = ::read(fd.get(), buffer.data(), buffer.size());
-    if (bytes_read == 0) return text;
-    if (bytes_read < 0) break;
-    text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
-  }
-  return fail_errno("read " + path);
+  return read_small_file_if_exists(directory + "/" + kTypeFile);
 }
 
 }  // namespace

@@ -6,24 +6,16 @@
 
 namespace snowflk::real {
 
-Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller,
-                                           bool may_bind_wildcard) {
-  ListeningPort port{address, source, poller};
+Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller) {
+  ListeningPort port{source, poller};
   if (!address.is_set()) return port;
   const auto endpoints = Endpoint::find(address);
-  if (!endpoints && !may_bind_wildcard) {
+  if (!endpoints) {
     return fail("cannot listen at " + text_of(address) + ": " + endpoints.error().text);
   }
-  if (!endpoints) {
-    // The name may resolve later, on this machine or on others, so listen at all addresses.
-    log(LogLevel::warn, "{}; listening on all addresses of this machine instead",
-        endpoints.error().text);
+  if (auto listening = port.listen(*endpoints); !listening) {
+    return std::unexpected{listening.error()};
   }
-  const auto listen_result =
-      port.listen(endpoints ? *endpoints : std::vector{Endpoint::wildcard(address.port)});
-  if (!listen_result) return std::unexpected{listen_result.error()};
-  port.loopback_only_name_ = endpoints && !is_ip_address(address.host) &&
-                             std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
   return port;
 }
 
@@ -89,22 +81,6 @@ void ListeningPort::on_timer(Instant now) {
 void ListeningPort::pause_until(Instant end) {
   paused_until_ = end;
   update_poller();
-}
-
-void ListeningPort::close() {
-  sockets_.clear();
-  loopback_only_name_ = false;  // A closed port must not be rebound.
-}
-
-Result<void> ListeningPort::rebind_to_wildcard() {
-  loopback_only_name_ = false;
-  sockets_.clear();  // Release the port before rebinding it.
-  auto rebind_result = listen({Endpoint::wildcard(address_.port)});
-  if (rebind_result) return rebind_result;
-  if (const auto old_endpoints = Endpoint::find(address_)) {
-    if (auto restored = listen(*old_endpoints); !restored) return restored;
-  }
-  return rebind_result;
 }
 
 std::string ListeningPort::text() const {

@@ -68,14 +68,6 @@ Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
   return endpoints;
 }
 
-Endpoint Endpoint::wildcard(u16 port) {
-  const bool has_ipv6 = Fd{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)}.open();
-  // A numeric address needs no name service.
-  Endpoint endpoint = find({.host = has_ipv6 ? "::" : "0.0.0.0", .port = port}).value().front();
-  endpoint.text_ = endpoint.numeric_text();
-  return endpoint;
-}
-
 std::expected<Fd, int> Endpoint::listen(bool ipv6_only) const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd.open()) return std::unexpected{errno};

@@ -15,8 +15,6 @@ class Endpoint {
  public:
   /// Resolves `address` to one or more endpoints. May block on DNS.
   static Result<std::vector<Endpoint>> find(const Address& address);
-  /// The wildcard address: dual-stack if IPv6 is available, and otherwise IPv4.
-  static Endpoint wildcard(u16 port);
 
   /// Returns a listening socket, or the errno. `ipv6_only` sets IPV6_V6ONLY, so that another socket
   /// can bind the same port for IPv4.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -49,6 +50,8 @@ struct Link {
   StatusReport report;                 // the peer's latest status report
   Instant reported_at = kNever;        // when that report arrived
   bool report_pending = false;         // a status request is outstanding
+  /// Set until the first report, if the peer's security settings must be compared first.
+  std::optional<std::vector<std::byte>> held_frames;
   std::string close_reason;  // if nonempty, why the link will be closed in this loop iteration
 };
 

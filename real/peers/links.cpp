@@ -28,7 +28,7 @@ Links::Links(const Config& config, const Secrets& secrets, Poller& poller,
 
 Result<std::unique_ptr<Links>> Links::start(const Config& config, const Secrets& secrets,
                                             Poller& poller, NodeInputSink& input_sink) {
-  auto port = ListeningPort::start(config.listen_peers, Source::peer_listener, poller, true);
+  auto port = ListeningPort::start(config.listen_peers, Source::peer_listener, poller);
   if (!port) return std::unexpected{port.error()};
   auto resolver = Resolver::start(poller);
   if (!resolver) return std::unexpected{resolver.error()};

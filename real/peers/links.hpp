@@ -61,6 +61,16 @@ class Links {
   void cut_off(bool isolated);
   [[nodiscard]] bool is_cut_off() const { return is_isolated_; }
 
+  // ---- Reasons not to run -------------------------------------------------------------------
+  /// Makes a member on another machine a refusal(). See `ResolvedListenAddresses::loopback_name`.
+  void set_loopback_name(std::string name) { loopback_name_ = std::move(name); }
+  /// While on, a member with stricter security settings is a refusal(). The core gets no frame from
+  /// a new link before that is known, so it finds no leader and serves no client.
+  void set_compares_security(bool compares) { compares_security_ = compares; }
+  [[nodiscard]] bool compares_security() const { return compares_security_; }
+  /// If not empty, the node must stop for this reason.
+  [[nodiscard]] const std::string& refusal() const { return refusal_; }
+
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener_ready(Instant now);
   /// Handles completed DNS lookups.
@@ -105,9 +115,6 @@ class Links {
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
   [[nodiscard]] std::string listen_addresses_text() const { return port_.text(); }
-  /// Whether the port was rebound to the wildcard address, because this node's name resolves to
-  /// loopback while another member is remote.
-  [[nodiscard]] bool is_rebound_to_wildcard() const { return rebound_to_wildcard_; }
 
  private:
   struct Peer {
@@ -151,7 +158,6 @@ class Links {
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
   void log_failure(Peer& peer, std::string_view why, Instant now);
   void record_new_link(Peer& peer, const Link& link);
-  void rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint);
   void schedule_redial(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
   bool evict_pending_handshake(Instant now);
@@ -166,6 +172,7 @@ class Links {
   void on_type_announcement(Link& link, Bytes bytes);
   void on_ping(Link& link, Bytes bytes);
   void on_report(Link& link, Bytes bytes);
+  void release_held_frames(Link& link);
   void establish_link(Link& link);
   void check_liveness(Link& link, Instant now);
   bool close(u64 number, Instant now);
@@ -182,7 +189,9 @@ class Links {
   ListeningPort port_;
   Resolver resolver_;
   bool is_open_ = false;
-  bool rebound_to_wildcard_ = false;
+  bool compares_security_ = false;
+  std::string loopback_name_;
+  std::string refusal_;
   bool is_isolated_ = false;
   u64 frames_skipped_ = 0;
   u64 handshakes_refused_ = 0;

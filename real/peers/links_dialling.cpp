@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "real/access/exposure.hpp"
+#include "real/net/listen_addresses.hpp"
 #include "real/os/log.hpp"
 #include "real/peers/links.hpp"
 
@@ -85,7 +87,7 @@ void Links::schedule_redial(Peer& peer, Instant now) const {
 /// machine.
 bool Links::should_resolve_address(const Peer& peer) const {
   if (!peer.listed || !peer.address.is_set() || peer.link != 0 || peer.outgoing != 0) return false;
-  return should_dial(peer) || port_.is_loopback_only_name();
+  return should_dial(peer) || !loopback_name_.empty();
 }
 
 /// Resolves the host name before every dial, because its DNS record may change or appear later.
@@ -105,33 +107,24 @@ void Links::on_resolved(Instant now) {
       continue;
     }
     const Endpoint& endpoint = (*host.endpoints)[peer.dial_attempts % host.endpoints->size()];
-    if (port_.is_loopback_only_name() && !endpoint.is_loopback()) {
-      rebind_to_wildcard(peer, endpoint);
+    if (!loopback_name_.empty() && !endpoint.is_loopback()) {
+      refusal_ = loopback_name_error(loopback_name_, peer.id, endpoint);
+    } else if (should_dial(peer) && should_resolve_address(peer)) {
+      dial(peer, endpoint, now);
     }
-    if (should_dial(peer) && should_resolve_address(peer)) dial(peer, endpoint, now);
   }
   drop_unlisted_peers();
-}
-
-void Links::rebind_to_wildcard(const Peer& peer, const Endpoint& endpoint) {
-  const std::string old_addresses = port_.text();
-  const auto rebind_result = port_.rebind_to_wildcard();
-  if (!rebind_result) {
-    return log(LogLevel::error,
-               "this node's name {} resolves only to a loopback address ({}), and {}",
-               config_.listen_peers.host, old_addresses, rebind_result.error().text);
-  }
-  rebound_to_wildcard_ = true;
-  log(LogLevel::warn,
-      "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: "
-      "listening on all addresses instead ({}). See /etc/hosts, or set listen_peers",
-      config_.listen_peers.host, old_addresses, peer.id.value, endpoint.numeric_text(),
-      port_.text());
 }
 
 void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
   if (is_isolated_) return schedule_redial(peer, now);
   peer.dial_attempts += 1;
+  if (!endpoint.is_loopback() && !allows_remote_peers(config_)) {
+    return log_failure(peer,
+                       "it is not dialled, because anybody at " + endpoint.numeric_text() +
+                           " could act as a member: set tls_peers to on, or allow_unprotected",
+                       now);
+  }
   auto fd = endpoint.dial();
   if (!fd) return log_failure(peer, fd.error().text, now);  // on_timer() tries again.
   Link* link = adopt(std::move(*fd), true, now);

@@ -1,10 +1,12 @@
 // Sends and receives frames on established links: core messages, pings and status reports.
+#include <utility>
 #include <variant>
 
 #include "core/base/assert.hpp"
 #include "core/trace/codec.hpp"
 #include "real/os/log.hpp"
 #include "real/peers/links.hpp"
+#include "real/peers/security_settings.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -69,7 +71,29 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   }
   if (kind == wire::kFrameKindOf<wire::Ping>) return on_ping(link, frame);
   if (kind == wire::kFrameKindOf<wire::Report>) return on_report(link, frame);
-  input_sink_.step(node::FrameReceived{.from = link.peer, .frame = frame});
+  if (!link.held_frames) {
+    return input_sink_.step(node::FrameReceived{.from = link.peer, .frame = frame});
+  }
+  link.held_frames->insert(link.held_frames->end(), frame.begin(), frame.end());
+  if (link.held_frames->size() > kPeerInputBytesMax) end(link, "the peer sends no status report");
+}
+
+/// Compares the security settings in the link's first report, and delivers the frames before it.
+void Links::release_held_frames(Link& link) {
+  const std::vector<std::byte> held = *std::exchange(link.held_frames, std::nullopt);
+  if (compares_security_ && find_peer(link.peer)->listed) {
+    const auto compared = check_not_weaker(config_, secrets_.users, link.report,
+                                           fmt::format("member {}", link.peer.value));
+    if (!compared) {
+      refusal_ = compared.error().text;
+      return end(link, "this node is less protected");
+    }
+  }
+  for (Bytes rest = held; !rest.empty() && link.close_reason.empty();) {
+    const std::size_t length = **wire::frame_length(sender_.cluster, rest);
+    on_frame(link, rest.first(length), link.last_received);
+    rest = rest.subspan(length);
+  }
 }
 
 void Links::on_ping(Link& link, Bytes bytes) {
@@ -90,6 +114,7 @@ void Links::on_report(Link& link, Bytes bytes) {
     link.report = StatusReport{as_text(message.text)};
     link.reported_at = link.last_received;
     link.report_pending = false;
+    if (link.held_frames) release_held_frames(link);
     return;
   }
   if (!report_provider_ || link.unsent_bytes() > 2 * config_.limits.peer_backlog_bytes_max) return;

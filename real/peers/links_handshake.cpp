@@ -204,6 +204,8 @@ void Links::establish_link(Link& link) {
   peer.failures_since_up = 0;
   peer.last_tls_error.clear();
   peer.use_plaintext_next = false;
+  if (compares_security_) request_report(peer.id);
+  if (link.report_pending) link.held_frames.emplace();
   input_sink_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
 }
 

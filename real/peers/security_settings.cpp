@@ -67,6 +67,17 @@ std::string describe_weaker_security(const StatusReport& node,
   return {};
 }
 
+Result<void> check_not_weaker(const Config& config, const Users& users, const StatusReport& other,
+                              std::string_view source) {
+  const std::string weakness =
+      describe_weaker_security(security_settings_of(config, users), std::span{&other, 1});
+  if (weakness.empty() || config.allow_weaker) return {};
+  return permanent_failure(
+      fmt::format("this node would be less protected than {}: {}. Correct that or, if it is "
+                  "intended, {}",
+                  source, weakness, kAllowWeakerAdvice));
+}
+
 std::string describe_security_mismatch(const StatusReport& node,
                                        std::span<const StatusReport> members) {
   for (const SecuritySetting& setting : kSecuritySettings) {

@@ -4,6 +4,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "real/access/users.hpp"
 #include "real/config/config.hpp"
@@ -19,6 +20,12 @@ StatusReport security_settings_of(const Config& config, const Users& users);
 /// Unreported settings are not compared.
 std::string describe_weaker_security(const StatusReport& node,
                                      std::span<const StatusReport> members);
+inline constexpr std::string_view kAllowWeakerAdvice =
+    "start it once with allow_weaker on (SNOWFLK_ALLOW_WEAKER=on)";
+/// Fails if this node is weaker than the settings `other`, unless `allow_weaker` is on. `source`
+/// completes "less protected than".
+Result<void> check_not_weaker(const Config& config, const Users& users, const StatusReport& other,
+                              std::string_view source);
 /// Describes a setting in which `node` differs from most `members`, or returns an empty string.
 std::string describe_security_mismatch(const StatusReport& node,
                                        std::span<const StatusReport> members);

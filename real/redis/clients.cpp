@@ -52,24 +52,10 @@ Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller,
 Result<std::unique_ptr<Clients>> Clients::start(const Config& config, const Secrets& secrets,
                                                 Poller& poller, NodeInputSink& input_sink,
                                                 StatusSource& status) {
-  auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller,
-                                   is_own_host(config, config.listen_clients.host));
+  auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller);
   if (!port) return std::unexpected{port.error()};
   return std::unique_ptr<Clients>{
       new Clients{config, secrets, poller, input_sink, status, std::move(*port)}};
-}
-
-void Clients::rebind_to_wildcard() {
-  if (!port_.is_loopback_only_name() || config_.listen_clients.host != config_.listen_peers.host) {
-    return;
-  }
-  if (const auto rebind_result = port_.rebind_to_wildcard(); !rebind_result) {
-    return log(LogLevel::error, "clients cannot connect from other machines: {}",
-               rebind_result.error().text);
-  }
-  log(LogLevel::warn,
-      "the client port now also listens on all addresses ({}). Set listen_clients to change this",
-      port_.text());
 }
 
 void Clients::begin_shutdown() {

@@ -61,9 +61,6 @@ class Clients {
   /// Stops accepting connections and requests. Each connection closes once its requests are
   /// answered.
   void begin_shutdown();
-  /// Call when the peer port was rebound to the wildcard address. Rebinds the client port too if it
-  /// uses the same loopback-only host name.
-  void rebind_to_wildcard();
   /// Pauses accepting connections until `end`.
   void delay_requests_until(Instant end) { port_.pause_until(end); }
 

@@ -13,7 +13,9 @@ std::optional<std::string> validate_member_addresses(Bytes command) {
   for (const machine::MemberChange& change : *changes) {
     if (change.verb != MemberVerb::add && change.verb != MemberVerb::address) continue;
     const auto member = parse_addresses(change.member, as_text(change.address));
-    if (!member) return "ERR invalid address: expected host:port or host:port@host:port";
+    if (!member || (member->clients.is_set() && !is_valid_host(member->clients.host))) {
+      return "ERR invalid address: expected host:port or host:port@host:port";
+    }
     if (!member->address.is_dialable()) {
       return "ERR the other members cannot connect to " + text_of(member->address);
     }

@@ -10,6 +10,7 @@
 #include "core/node/membership/member_directories.hpp"
 #include "real/disk/diverged_copy.hpp"
 #include "real/disk/type_file.hpp"
+#include "real/net/listen_addresses.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/peers/clock_warnings.hpp"
@@ -23,6 +24,7 @@ constexpr Duration kIterationBudget = milliseconds(5);
 constexpr Duration kDirectoryLockTimeout = seconds(3);
 constexpr Duration kBootstrapClientPauseMax = seconds(3600);
 constexpr Duration kHousekeepingInterval = milliseconds(500);
+constexpr Duration kProtectionRetryInterval = seconds(5);
 
 /// Whether the node is bootstrapping a single-node cluster. If it lost its disk, that cluster may
 /// already exist and have more members.
@@ -69,6 +71,9 @@ Result<std::unique_ptr<Server>> Server::start(Config config, ServerEnvironment e
 /// because undo_failed_start() cannot remove it.
 Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
+  const auto addresses = resolve_listen_addresses(config_);
+  if (!addresses) return std::unexpected{addresses.error()};
+  if (auto safe = check_exposure(addresses->exposed, config_, secrets_.users); !safe) return safe;
   if (auto added = poller_.add(environment_.control, {.source = Source::control}); !added) {
     return added;
   }
@@ -80,12 +85,21 @@ Result<void> Server::open_all() {
   auto found = directory_->boot_files();
   if (!found) return std::unexpected{found.error()};
   boot_files_ = std::move(*found);
+  auto protection_file = ProtectionFile::check(config_, secrets_.users);
+  if (!protection_file) return std::unexpected{protection_file.error()};
+  protection_file_ = std::move(*protection_file);
   auto disk = FileDisk::start(*directory_, environment_.descriptors.files);
   if (!disk) return std::unexpected{disk.error()};
   disk_ = std::move(*disk);
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
   if (auto opened = open_ports(); !opened) return opened;
+  // A name may have changed its address since the first check. Nothing was accepted yet.
+  if (auto safe = check_exposure(exposed_ports(), config_, secrets_.users); !safe) return safe;
+  links_->set_loopback_name(addresses->loopback_name);
+  links_->set_compares_security(
+      !config_.allow_weaker &&
+      !protection_file_.covers(security_settings_of(config_, secrets_.users)));
   if (environment_.step_observer) {
     if (auto opened = environment_.step_observer->open(); !opened) return opened;
   }
@@ -161,6 +175,9 @@ void Server::open_links_after_recovery() {
     log(LogLevel::info, "loaded {}", secrets_summary);
   }
   log_exposure_warnings();
+  if (config_.allow_weaker) {
+    log(LogLevel::warn, "allow_weaker is on. Turn it off again, or a mistake can open the cluster");
+  }
   links_->open();
   if (environment_.on_loaded) environment_.on_loaded();
   if (bootstraps_single_node(config_.options)) pause_clients(kSoleInitialMemberRedialInterval * 4);
@@ -173,13 +190,32 @@ void Server::pause_clients(Duration span) {
   }
 }
 
+ExposedPorts Server::exposed_ports() const {
+  return {.clients = clients_->is_exposed(),
+          .peers = links_->is_exposed(),
+          .metrics = monitor_ && monitor_->http().is_exposed()};
+}
+
 void Server::log_exposure_warnings() {
-  const ExposedPorts open{.clients = clients_->is_exposed(),
-                          .peers = links_->is_exposed(),
-                          .metrics = monitor_ && monitor_->http().is_exposed()};
-  for (const std::string& warning : exposure_warnings(open, config_, secrets_.users)) {
+  for (const std::string& warning : exposure_warnings(exposed_ports(), config_, secrets_.users)) {
     if (logged_port_warnings_.insert(warning).second) log(LogLevel::warn, "{}", warning);
   }
+}
+
+/// Updates the PROTECTION file. If the members had to be asked, it waits for a leader, which the
+/// node learns of only from members that are no stricter. A full disk must not stop the node.
+void Server::remember_protection() {
+  if (now_.monotonic < remember_protection_at_ || !links_open_ || driver_->halt_effect) return;
+  const bool has_leader = node_.raft() != nullptr && !node_.raft()->leader().nobody();
+  if (links_->compares_security() && !has_leader) return;
+  links_->set_compares_security(false);
+  const auto written =
+      protection_file_.update(*directory_, security_settings_of(config_, secrets_.users));
+  remember_protection_at_ = written ? kNever : now_.monotonic + kProtectionRetryInterval;
+  if (written) return;
+  const Failure& failure = written.error();
+  const auto line = disk_error_limiters_[failure.error].next_line(now_.monotonic, failure.text);
+  if (line) log(LogLevel::error, "{}", *line);
 }
 
 /// Logs why the node has stopped participating (e.g. corruption), whenever the reason changes.
@@ -255,7 +291,10 @@ void Server::run_iteration() {
     retry_join();
     release_free_memory();
   }
-  for (const auto& event : ready) dispatch(event);
+  for (const auto& event : ready) {
+    dispatch(event);
+    if (!links_->refusal().empty()) refuse_to_run(links_->refusal());
+  }
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
   links_->on_timer(now_.monotonic);
   clients_->on_timer(now_.monotonic);
@@ -281,10 +320,7 @@ void Server::dispatch(const PollEvent& ready) {
     case Source::disk: return on_disk();
     case Source::peer_listener: return links_->on_listener_ready(now_.monotonic);
     case Source::client_listener: return clients_->on_listener_ready(now_.monotonic);
-    case Source::names:
-      links_->on_resolved(now_.monotonic);
-      if (links_->is_rebound_to_wildcard()) clients_->rebind_to_wildcard();
-      return log_exposure_warnings();
+    case Source::names: return links_->on_resolved(now_.monotonic);
     case Source::peer: return links_->on_ready(ready, now_.monotonic);
     case Source::client: return clients_->on_ready(ready, now_.monotonic);
   }
@@ -303,6 +339,7 @@ void Server::finish_iteration() {
   clients_->update_leader(is_serving ? node_.raft()->leader() : NodeId{}, address_book_.members(),
                           now_.monotonic);
   open_links_after_recovery();
+  remember_protection();
   log_membership();
   log_divergence();
   log_unreadable_value();
@@ -396,7 +433,18 @@ void Server::stop() {
 }
 
 Result<void> Server::reload() {
+  Users previous_users = secrets_.users;
   Result<void> read = secrets_.read(config_);
+  Result<void> safe = check_exposure(exposed_ports(), config_, secrets_.users);
+  if (safe) {
+    const StatusReport previous_settings = security_settings_of(config_, previous_users);
+    safe = check_not_weaker(config_, secrets_.users, previous_settings, "it is now");
+  }
+  if (!safe) {
+    secrets_.users = std::move(previous_users);
+    read = safe;
+  }
+  remember_protection_at_ = kDistantPast;
   reload_failed_ = !read;
   links_->on_secrets_reloaded();
   clients_->on_secrets_reloaded();
@@ -470,11 +518,7 @@ void Server::retry_join() {
   auto answer = join_retry_.poll(is_query_needed && !directories.is_removed(), now_.monotonic);
   if (!answer) return;
   const auto id_check = answer->check_node_id(config_.options.self, directories.own());
-  if (!id_check && !directories.begun()) {
-    driver_->halt_effect =
-        node::Halt{.kind = node::HaltKind::refused, .reason = id_check.error().text};
-    return;
-  }
+  if (!id_check && !directories.begun()) return refuse_to_run(id_check.error().text);
   address_book_.set_discovered_members(std::move(answer->members));
 }
 
@@ -495,6 +539,11 @@ void Server::halt_on_disk_failure(std::string reason) {
   if (driver_->halt_effect) return;
   driver_->halt_effect =
       node::Halt{.kind = node::HaltKind::disk_failed, .reason = std::move(reason)};
+}
+
+void Server::refuse_to_run(std::string reason) {
+  if (driver_->halt_effect) return;
+  driver_->halt_effect = node::Halt{.kind = node::HaltKind::refused, .reason = std::move(reason)};
 }
 
 }  // namespace snowflk::real

@@ -16,6 +16,7 @@
 #include <set>
 
 #include "core/node/node.hpp"
+#include "real/access/exposure.hpp"
 #include "real/config/config.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/net/poller.hpp"
@@ -25,6 +26,7 @@
 #include "real/server/in_process_client.hpp"
 #include "real/server/join_retry.hpp"
 #include "real/server/member_address_book.hpp"
+#include "real/server/protection_file.hpp"
 #include "real/server/step_observer.hpp"
 #include "real/watch/monitor.hpp"
 #include "real/watch/read_probe.hpp"
@@ -58,7 +60,8 @@ class Server final : private NodeInputSink, public StatusSource {
   /// Graceful shutdown: run() returns once accepted requests are answered. A second call stops
   /// immediately.
   void stop();
-  /// Reads the users and the certificates again, and logs the outcome.
+  /// Reads the users and the certificates again, and logs the outcome. Keeps the previous users if
+  /// the new ones would open a port or weaken the node.
   Result<void> reload();
   /// Isolates the node from its peers, or reconnects it.
   void cut_off(bool cut) { links_->cut_off(cut); }
@@ -88,7 +91,9 @@ class Server final : private NodeInputSink, public StatusSource {
   void log_refusing_reason();
   void log_lease_loss();
   void warn_if_log_time_ahead();
+  [[nodiscard]] ExposedPorts exposed_ports() const;
   void log_exposure_warnings();
+  void remember_protection();
   void run_iteration();
   void dispatch(const PollEvent& ready);
   void on_disk();
@@ -98,6 +103,7 @@ class Server final : private NodeInputSink, public StatusSource {
   void retry_join();
   void release_free_memory();
   void halt_on_disk_failure(std::string reason);
+  void refuse_to_run(std::string reason);
   void finish_iteration();
   [[nodiscard]] Instant next_wakeup() const;
 
@@ -128,7 +134,9 @@ class Server final : private NodeInputSink, public StatusSource {
   /// Keyed by errno, so that one cause does not hide another.
   std::map<int, LogRateLimiter> disk_error_limiters_;
   TypeFileUpdater type_file_updater_;
-  NodeId reserved_node_id_;  // the last node id offered to a joining node
+  ProtectionFile protection_file_;
+  Instant remember_protection_at_ = kDistantPast;  // kNever while the file is up to date
+  NodeId reserved_node_id_;                        // the last node id offered to a joining node
   Instant reserved_until_ = kDistantPast;
   /// The warnings last logged, so that only changes are logged.
   std::string logged_membership_warning_;

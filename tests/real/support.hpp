@@ -8,6 +8,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -105,10 +106,12 @@ class Listener final : public NodeInputSink {
     node::RequestId request;
     std::string command;
   };
+  std::function<void()> on_peer_up;
   void step(const node::Input& input) override {
     if (step_microseconds != 0) ::usleep(step_microseconds);
     std::visit(
         Overloaded{[&](const node::PeerUp& it) {
+                     if (on_peer_up) on_peer_up();
                      told.push_back("up " + std::to_string(it.peer.value) + " " +
                                     std::to_string(it.epoch));
                    },

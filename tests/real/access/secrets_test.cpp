@@ -117,17 +117,5 @@ TEST_CASE("an appended CA is trusted or refused, and never skipped") {
   }
 }
 
-TEST_CASE("each open port without protection gets a warning") {
-  Config config;
-  const Users known = Users::parse(kThreeUsers, "users").value();
-  CHECK(exposure_warnings({}, config, Users{}).empty());
-  CHECK(exposure_warnings({.clients = true}, config, Users{}).at(0).contains("needs no password"));
-  CHECK(exposure_warnings({.clients = true}, config, known).at(0).contains("unencrypted"));
-  config.tls_peers = TlsMode::optional;
-  CHECK(exposure_warnings({.peers = true}, config, known).size() == 1);
-  config.tls_peers = config.tls_clients = TlsMode::on;
-  CHECK(exposure_warnings({.clients = true, .peers = true}, config, known).empty());
-}
-
 }  // namespace
 }  // namespace snowflk::real::test

@@ -123,6 +123,47 @@ TEST_CASE("missing or contradictory values are refused before a node starts") {
   CHECK(unsettled(base + "4=h:1'\n") == "");
 }
 
+TEST_CASE("a host is a name or an IP address, and nothing that the resolver reinterprets") {
+  for (const std::string host :
+       {"n1", "my_host-2.example.", "3com", "10.0.0.1", "0.0.0.0", "[::]", "[fe80::1%eth0]"}) {
+    CHECK(complaint("listen_peers: '" + host + ":1'").empty());
+  }
+  for (const std::string host : {"0", "0x0", "10.1", "010.0.0.1", "10.0.0.256", "*", "n1:7101",
+                                 "${HOST}", "n1/path", "n1..example", "[::1", "10.0.0.0/8"}) {
+    INFO(host);
+    CHECK(complaint("listen_peers: '" + host + ":1'").contains("expected a host name"));
+    CHECK(complaint("peers: '1=h:1@" + host + ":2'").contains("expected a host name"));
+    CHECK(!parse_address(host + ":1").value().is_dialable());
+  }
+  CHECK(!Address{"127.example", 1}.is_loopback());
+}
+
+TEST_CASE("a URL is refused, and its password is not repeated") {
+  for (const char* text : {"join: redis://ann:sesame@h:1", "listen_metrics: http://h:1/sesame",
+                           "peers: [{ id: 1, address: 'http://ann:sesame@h:1' }]"}) {
+    CHECK(complaint(text).ends_with("found a URL"));
+    CHECK(!complaint(text).contains("sesame"));
+  }
+}
+
+TEST_CASE("settings that cannot mean what they say are refused") {
+  const std::string base = "cluster_id: 1\nnode_id: 1\ndata_dir: d\npeers: ";
+  for (const char* other : {"0.0.0.0:2", "h:0", "h:2@0.0.0.0:3"}) {
+    CHECK(unsettled(base + "1=h:1,2=" + other).contains("nobody can connect to member 2"));
+  }
+  CHECK(unsettled(base + "1=0.0.0.0:1,2=h:2").empty());
+  const std::string hidden = base + "1=localhost:1,2=10.0.0.2:1\n";
+  CHECK(unsettled(hidden).contains("cannot connect to this node at localhost:1"));
+  CHECK(unsettled(hidden + "listen_peers: localhost:1").empty());
+  const std::string alone = base + "1=localhost:1\n";
+  CHECK(unsettled(alone + "listen_clients: 127.0.0.1:1").contains("a port of its own"));
+  CHECK(unsettled(alone + "listen_metrics: 0.0.0.0:6379").contains("a port of its own"));
+  CHECK(unsettled(alone + "listen_clients: 127.0.0.2:1").empty());
+  CHECK(unsettled(alone + "join: localhost:1").contains("where a member serves clients"));
+  CHECK(unsettled(alone + "journal: ~/journal").contains("only a shell expands"));
+  CHECK(unsettled(alone + "allow_unprotected: off").contains("none, clients, peers or all"));
+}
+
 TEST_CASE("the error for a value out of range has its place and the range") {
   const std::string base = "cluster_id: 1\nnode_id: 4\ndata_dir: d\npeers: '4=h:1'\n";
   CHECK(unsettled(base + "request_timeout: 0s\n") ==
@@ -201,6 +242,7 @@ TEST_CASE("the text that is shown for a key sets it to the same value") {
 
 TEST_CASE("a switch is on or off") {
   Config config;
+  CHECK(!config.cut_signals);
   REQUIRE(read_yaml(config, "cut_signals: off\n", "node.yml"));
   CHECK(!config.cut_signals);
   REQUIRE(set(config, key("cut_signals"), "true"));

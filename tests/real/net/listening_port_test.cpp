@@ -1,4 +1,4 @@
-// Listening on all addresses of a host name, widening to all interfaces, and accept backoff.
+// Listening on all addresses of a host name and on no other, and accept backoff.
 #include "real/net/listening_port.hpp"
 
 #include <sys/resource.h>
@@ -50,24 +50,16 @@ TEST_CASE("when accepting fails, the port backs off instead of spinning") {
   CHECK(counter.gets(client, "+PONG\r\n"));
 }
 
-TEST_CASE("a name that leads to the loopback can be widened, an address cannot") {
+TEST_CASE("a port listens only where its name points") {
   auto poller = std::move(*Poller::make());
   const u16 number = test::free_port();
-  auto port = ListeningPort::start({"localhost", number}, Source::client_listener, poller);
+  const auto port = ListeningPort::start({"localhost", number}, Source::client_listener, poller);
   REQUIRE(port);
-  CHECK(port->text().find("127.0.0.1:" + std::to_string(number)) != std::string::npos);
-  CHECK(port->is_loopback_only_name());
-  REQUIRE(port->rebind_to_wildcard());
-  CHECK(!port->is_loopback_only_name());
-  CHECK(port->text().find("127.0.0.1") == std::string::npos);
-  const Plain client{number};
-  CHECK(test::turn_until([&] { poller.wait(milliseconds(1)); },
-                         [&] { return port->accept(monotonic_now()).has_value(); }));
-
-  const auto other =
-      ListeningPort::start({"127.0.0.1", test::free_port()}, Source::peer_listener, poller);
-  REQUIRE(other);
-  CHECK(!other->is_loopback_only_name());
+  CHECK(port->text().contains("127.0.0.1:" + std::to_string(number)));
+  CHECK(!port->is_exposed());
+  // This name fails to resolve without a DNS query.
+  const auto other = ListeningPort::start({"no..name", 1}, Source::peer_listener, poller);
+  CHECK(other.error().text.contains("cannot find the host"));
 }
 
 TEST_CASE("a port that is in use at one address of a name is refused") {

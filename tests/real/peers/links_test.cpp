@@ -35,6 +35,31 @@ bool is_closed(Station& station, Plain& plain) {
 
 }  // namespace
 
+TEST_CASE("while security is compared, a member's frames wait for its report") {
+  const auto ports = three_ports();
+  Station one{NodeId{1}, ports};
+  Station two{NodeId{2}, ports};
+  const bool is_stricter = GENERATE(true, false);
+  one.links->set_compares_security(true);
+  two.links->set_report_provider(
+      [&] { return StatusReport{is_stricter ? "anonymous:none" : "anonymous:admin"}; });
+  const auto turn = [&] {
+    one.turn();
+    two.turn();
+  };
+  // Node 2 sends its frames before it reads the request for a report.
+  two.core.on_peer_up = [&] {
+    for (int i = 0; i < 2; ++i) {
+      two.links->send(
+          {.to = NodeId{1}, .channel = node::Channel::datagram, .frame = vote(NodeId{2})});
+    }
+  };
+  REQUIRE(turn_until(turn,
+                     [&] { return one.core.frames.size() == 2 || !one.links->refusal().empty(); }));
+  CHECK(one.core.frames.empty() == is_stricter);
+  CHECK(one.links->refusal().contains("less protected than member 2") == is_stricter);
+}
+
 TEST_CASE("two nodes come up, and frames pass both ways on both channels") {
   const auto ports = three_ports();
   Station one{NodeId{1}, ports};

@@ -214,16 +214,5 @@ TEST_CASE("a mutual TLS port serves a client only while it trusts the client's c
   CHECK(port.closes(client));
 }
 
-TEST_CASE("a name for clients that does not resolve opens no port, unless peers has it") {
-  Counter port;
-  port.config.listen_clients.host = "no..name";  // Fails to resolve without a DNS query.
-  const auto start = [&] {
-    return Clients::start(port.config, port.secrets, port.poller, port.core, port.healthy);
-  };
-  CHECK(!start());
-  port.config.peers.front().address.host = "no..name";
-  CHECK(start().value()->is_exposed());
-}
-
 }  // namespace
 }  // namespace snowflk::real::test

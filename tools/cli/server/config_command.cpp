@@ -5,8 +5,10 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "real/access/exposure.hpp"
 #include "real/access/secrets.hpp"
 #include "real/client/join.hpp"
+#include "real/server/protection_file.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
 
@@ -36,6 +38,7 @@ Exit check_config(const std::string& path) {
   real::Config config;
   real::Secrets secrets;
   auto check_result = real::read_config_file(config, path);
+  if (check_result) check_result = real::read_environment(config);
   if (check_result && config.join.is_set()) check_result = fill_join_placeholders(config);
   if (check_result) check_result = real::finalize_config(config);
   if (check_result) check_result = secrets.read(config);
@@ -43,6 +46,12 @@ Exit check_config(const std::string& path) {
   const real::ExposedPorts exposed_ports{.clients = may_be_exposed(config.listen_clients),
                                          .peers = may_be_exposed(config.listen_peers),
                                          .metrics = may_be_exposed(config.listen_metrics)};
+  if (const auto safe = real::check_exposure(exposed_ports, config, secrets.users); !safe) {
+    return fail_with(safe.error().text);
+  }
+  // The data directory may belong to another user, so a failure to read it is no error here.
+  const auto protection = real::ProtectionFile::check(config, secrets.users);
+  if (!protection && protection.error().permanent) return fail_with(protection.error().text);
   for (const std::string& warning : real::exposure_warnings(exposed_ports, config, secrets.users)) {
     print_error("warning: " + warning);
   }
@@ -61,8 +70,8 @@ void add_config(CLI::App& root, Action& action) {
   const auto path = std::make_shared<std::string>();
   command.add_option("FILE", *path, "The configuration, a YAML file")->required();
   command.footer(
-      "The check reads no environment variable and no data directory, opens no port, and resolves "
-      "no host name.");
+      "Like serve, the check applies the SNOWFLK_ variables. It opens no port and resolves no host "
+      "name: it assumes that other machines can reach any name but localhost.");
   set_action(command, action, path, check_config);
 }
 
