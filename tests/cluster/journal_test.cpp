@@ -93,6 +93,26 @@ TEST_CASE("the journal of a killed server is replayed with identical effects") {
   CHECK(std::filesystem::file_size(scratch.path("run.html")) > 10'000);
 }
 
+TEST_CASE("a journal and its report are private, even if they replace public files") {
+  namespace fs = std::filesystem;
+  Recorded server;
+  server.set(3, 20);
+  server.kill();
+  std::ofstream{server.journal() + ".new"} << "a beginning";
+  fs::permissions(server.journal() + ".new", fs::perms{0666});
+  server.start(false);
+  server.set(3, 20);
+  server.kill();
+  CHECK(fs::status(server.journal()).permissions() == fs::perms{0600});
+  const Scratch scratch;
+  fs::permissions(scratch.file("old.html", "old"), fs::perms{0644});
+  for (const std::string page : {"new.html", "old.html"}) {
+    CHECK(testing::snowflk(scratch, "sim replay --page " + page + " " + server.journal()).exit ==
+          0);
+    CHECK(fs::status(scratch.path(page)).permissions() == fs::perms{0600});
+  }
+}
+
 TEST_CASE("the journal of a node with a high number shows that number") {
   Recorded server{1000};
   server.set(20, 20);

@@ -1,5 +1,8 @@
 #include "tools/cli/replay/replay_journal.hpp"
 
+#include <sys/stat.h>
+
+#include <filesystem>
 #include <fstream>
 
 #include <fmt/format.h>
@@ -89,6 +92,18 @@ Exit print_replay_verdict(const ReplayArguments& replay_options, const Completed
       (replay_options.json ? "" : sentence + '\n') + line.line(replay_options.json) + '\n', exit);
 }
 
+/// A report shows the clients' keys and values, so it is as private as the journal. A file that is
+/// replaced passes its mode on.
+std::error_code make_output_private(const std::string& path) {
+  namespace fs = std::filesystem;
+  ::umask(S_IRWXG | S_IRWXO);
+  std::error_code error;
+  if (!fs::is_regular_file(path, error)) return {};
+  fs::permissions(path, fs::perms::group_all | fs::perms::others_all, fs::perm_options::remove,
+                  error);
+  return error;
+}
+
 Exit write_page(const Target& target, const ReplayArguments& replay_options,
                 OpenedJournal& opened_journal) {
   if (const auto conflict =
@@ -103,6 +118,10 @@ Exit write_page(const Target& target, const ReplayArguments& replay_options,
       fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
                   opened_journal.world.size()));
   if (!loaded) return loaded.error();
+  if (const std::error_code error = make_output_private(replay_options.page)) {
+    return fail_with(
+        make_io_error(replay_options.page + ": cannot be made private", error.value()));
+  }
   const auto page = page_file(replay_options.page);
   if (page->failed()) return page->close() ? Exit::pass : Exit::environment;
   page->begin(*loaded, 1);

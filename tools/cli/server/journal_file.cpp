@@ -68,6 +68,20 @@ real::Result<void> check_existing_journal(const std::string& path) {
   return lock_journal(file, path);
 }
 
+/// Creates and locks a file that only this user can read. A leftover is replaced, not reused,
+/// because it may have another owner or mode.
+real::Result<real::Fd> create_private_journal(const std::string& path) {
+  if (const real::Fd leftover{::open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC)};
+      leftover.open()) {
+    if (auto locked = lock_journal(leftover, path); !locked) return std::unexpected{locked.error()};
+    ::unlink(path.c_str());
+  }
+  real::Fd file{::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, real::kFileMode)};
+  if (!file.open()) return real::fail_errno("create the journal " + path);
+  if (auto locked = lock_journal(file, path); !locked) return std::unexpected{locked.error()};
+  return file;
+}
+
 /// A failed write to a memory map yields no errno, so the message lists the likely causes.
 real::Failure unwritable_journal(const std::string& path) {
   return {"cannot write to " + path + ": its disk is full, or has failed"};
@@ -106,16 +120,10 @@ real::Result<void> JournalFile::open() {
 }
 
 real::Result<void> JournalFile::create_file(u64 first) {
-  const std::string new_path = path_ + ".new";
-  real::Fd file{
-      ::open(new_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, real::kFileMode)};
-  if (!file.open()) return real::fail_errno("create the journal " + new_path);
-  if (auto locked = lock_journal(file, new_path); !locked) return locked;
-  file_ = std::move(file);
+  auto file = create_private_journal(path_ + ".new");
+  if (!file) return std::unexpected{file.error()};
+  file_ = std::move(*file);
   is_renamed_ = false;
-  if (::lseek(file_.get(), 0, SEEK_END) != 0 && ::ftruncate(file_.get(), 0) != 0) {
-    return real::fail_errno("empty the journal " + new_path);
-  }
   const u64 size = std::max(target_bytes_, first * 2 + target_bytes_ / 2);
   const int fallocate_error = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
   if (fallocate_error != 0) {

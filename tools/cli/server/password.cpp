@@ -1,4 +1,5 @@
 // `snowflk password`: prints a users file entry with a salted password hash.
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <memory>
@@ -21,6 +22,16 @@ struct PasswordOptions {
   std::string rights = "write";
 };
 
+/// A shell that redirects our output creates a file that everybody may read, and hashes allow
+/// guessing passwords offline. A file that has content keeps the mode that its owner chose.
+void make_empty_output_file_private() {
+  struct stat status{};
+  if (::fstat(STDOUT_FILENO, &status) != 0 || !S_ISREG(status.st_mode)) return;
+  if (status.st_size == 0 && (status.st_mode & S_IRWXO) != 0) {
+    ::fchmod(STDOUT_FILENO, status.st_mode & S_IRWXU);
+  }
+}
+
 Exit print_user(const PasswordOptions& options) {
   if (!real::is_valid_user_name(options.name)) {
     return fail_with(fmt::format("USER: {}", real::kUserNameRule));
@@ -36,6 +47,7 @@ Exit print_user(const PasswordOptions& options) {
   }
   const auto hash = real::PasswordHash::make(*password);
   if (!hash) return report_failure(hash.error());
+  make_empty_output_file_private();
   return print_line(real::User{.name = options.name, .rights = *rights, .password = *hash}.line());
 }
 
