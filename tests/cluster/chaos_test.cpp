@@ -50,6 +50,17 @@ TEST_CASE("a saved demo resumes after its directory is moved") {
   const Ran again = demo("two");
   INFO(again.out << again.err);
   CHECK(again.exit == 0);
+  CHECK(snowflk(scratch, "demo --dir two", "<" + scratch.path("quit")).exit == 0);
+  CHECK(std::filesystem::exists(scratch.path("two/node1")));
+}
+
+TEST_CASE("the demo leaves alone the files that it has not made") {
+  const Scratch scratch;
+  std::filesystem::create_directory(scratch.path("certs"));
+  const std::string precious = scratch.file(GENERATE("node2.yml", "certs/ca.key"), "precious");
+  const Ran ran = snowflk(scratch, "demo --tls --dir .", "<" + scratch.file("quit", "quit\n"));
+  CHECK(contains(ran.err, "was not made by a demo"));
+  CHECK(read_whole_file(precious) == "precious");
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 // thread controls them: the web page and chaos mode queue commands for it.
 #include <poll.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -25,6 +25,7 @@
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/demo/chaos.hpp"
+#include "tools/cli/demo/demo_directory.hpp"
 #include "tools/cli/demo/live_page.hpp"
 #include "tools/cli/demo/node_actions.hpp"
 
@@ -251,28 +252,6 @@ real::Result<real::Fd> open_signals() {
   return fd;
 }
 
-struct DemoDirectory {
-  std::string path;
-  bool was_created = false;  // created by this process, which therefore removes it on exit
-};
-
-real::Result<DemoDirectory> prepare_demo_directory(const std::string& requested_path) {
-  std::error_code error;
-  if (!requested_path.empty()) {
-    const bool was_created = std::filesystem::create_directories(requested_path, error);
-    if (error) return real::fail_errno("make " + requested_path, error.value());
-    return DemoDirectory{.path = std::filesystem::absolute(requested_path),
-                         .was_created = was_created};
-  }
-  const auto temp_root = std::filesystem::temp_directory_path(error);
-  if (error) return real::fail_errno("use the temporary directory, see TMPDIR", error.value());
-  std::string name = (temp_root / "snowflk-demo-XXXXXX").string();
-  if (::mkdtemp(name.data()) == nullptr) {
-    return real::fail_errno("make a directory in " + temp_root.string());
-  }
-  return DemoDirectory{.path = name, .was_created = true};
-}
-
 Exit run_demo_on_cluster(const DemoContext& context, const DemoOptions& options, u64 seed,
                          Duration duration) {
   for (const LocalNode& node : context.cluster.nodes()) {
@@ -305,19 +284,21 @@ Exit demo(const Target& target, const DemoOptions& options) {
   }
   const auto recorder = ClusterRecorder::start(options.chaos.has_value());
   if (!recorder) return environment_error(recorder.error());
-  const auto demo_dir = prepare_demo_directory(options.directory);
+  ::umask(S_IRWXG | S_IRWXO);  // The report shows the keys and values that the user wrote.
+  const auto demo_dir = prepare_demo_directory(options.directory, options.tls);
   if (!demo_dir) return environment_error(demo_dir.error());
   const std::string program = std::filesystem::read_symlink(os::kOwnExecutablePath);
-  auto cluster = LocalCluster::make(
-      {.program = program,
-       .directory = demo_dir->path,
-       .nodes = options.nodes,
-       .first_port = options.port.value_or(kFirstNodePort),
-       .extra_lines = {},
-       .records_journals = options.keep,
-       .requires_exact_ports = options.port.has_value(),
-       .extra_args = {kSamplesFlag, std::to_string((*recorder)->sample_socket())},
-       .tls = options.tls});
+  auto cluster =
+      LocalCluster::make({.program = program,
+                          .directory = demo_dir->path,
+                          .nodes = options.nodes,
+                          .first_port = options.port.value_or(kFirstNodePort),
+                          .extra_lines = {},
+                          .records_journals = options.keep,
+                          .requires_exact_ports = options.port.has_value(),
+                          .extra_args = {kSamplesFlag, std::to_string((*recorder)->sample_socket()),
+                                         "--cut-signals=on"},
+                          .tls = options.tls});
   std::error_code ignored;
   if (!cluster) {
     // remove() deletes the directory only if it is empty.
@@ -334,7 +315,7 @@ Exit demo(const Target& target, const DemoOptions& options) {
                                            options, *seed, *duration);
   // After a failure, keep the logs for diagnosis.
   if (verdict != Exit::pass) print_error("the demo's data and logs are kept in " + demo_dir->path);
-  if (!options.keep && verdict == Exit::pass) {
+  if (!options.keep && !demo_dir->holds_earlier_demo && verdict == Exit::pass) {
     cluster->remove_files();
     if (demo_dir->was_created) std::filesystem::remove(demo_dir->path, ignored);
   }
