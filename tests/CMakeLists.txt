@@ -186,7 +186,9 @@ endif()
 
 snowflk_test(NAME cluster/named_nodes WAITS
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/named_nodes.sh $<TARGET_FILE:snowflk>)
-set_tests_properties(cluster/named_nodes PROPERTIES
+snowflk_test(NAME cluster/open_ports WAITS
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/open_ports.sh $<TARGET_FILE:snowflk>)
+set_tests_properties(cluster/named_nodes cluster/open_ports PROPERTIES
   TIMEOUT 300 SKIP_RETURN_CODE 77)
 
 if(NOT SNOWFLK_SANITIZE)

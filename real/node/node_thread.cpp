@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "real/net/listen_addresses.hpp"
 #include "real/node/node_config.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
@@ -165,6 +166,7 @@ std::string NodeThread::serve() {
       !stat_error) {
     return "there is no directory " + config_.data_dir + std::string{kBootstrapAdvice};
   }
+  await_listen_addresses(config_, monotonic_now() + timeout_);
   const DescriptorBudget descriptors = embedded_descriptor_budget(config_);
   const auto server = Server::start(
       config_, {.descriptors = descriptors,

@@ -28,7 +28,7 @@ run() { "$snowflk" "$@" --at "$net.2:6301" --user shop <<<sesame; }
 start() {  # start NODE FLAG...
   "$snowflk" serve --node-id "$1" --data-dir "data$1" --users-file users --segment-size 1MiB \
     --listen-peers "$net.$1:7101" --listen-clients "$net.$1:6301" --close-without-leader on \
-    "${@:2}" 2>>"$1.log" &
+    --cut-signals on "${@:2}" 2>>"$1.log" &
   pids[$1]=$!
 }
 code() {  # code LANGUAGE HEADING...: the blocks below these headings

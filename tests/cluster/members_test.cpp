@@ -99,6 +99,8 @@ TEST_CASE("an invalid or duplicate member address is rejected") {
   }
   CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADD", "2", "5", "0.0.0.0:1"}) ==
         "ERR the other members cannot connect to 0.0.0.0:1");
+  CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADDRESS", "1", "127.0.0.1:1@redis://127.0.0.1:2"})
+            .starts_with("ERR invalid address"));
 
   cluster.grow_to_three();
   const std::string taken = " is an address of member 3";
@@ -207,7 +209,7 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
 }
 
 TEST_CASE("a leader that was paused beyond its lease gives no stale read") {
-  GrowingCluster cluster{{"--lease-reads", "on"}};
+  GrowingCluster cluster{{"--lease-reads", "on", "--cut-signals", "on"}};
   cluster.grow_to_three();
   REQUIRE(answers(cluster.node(1), {"SET", "k", "old"}, "OK"));
   auto reader = RespClient::connect({"127.0.0.1", cluster.node(1).port}, kEnough);

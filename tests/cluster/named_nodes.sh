@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Three nodes that address each other by host name, each in its own network namespace. As with the
-# default /etc/hosts of Debian and Ubuntu, each host's own name resolves to loopback. The others can
-# resolve node 1's name only after a delay.
+# default /etc/hosts of Debian and Ubuntu, each host's own name resolves to loopback, so the nodes
+# are told where to listen. The others can resolve node 1's name only after a delay.
 #
 # usage: named_nodes.sh SNOWFLK [SECONDS]
 #   SNOWFLK   the command to run; as root, because namespaces are made
@@ -65,6 +65,7 @@ done
 peers=1=n1:7001@n1:6379,2=n2:7001@n2:6379,3=n3:7001@n3:6379
 for i in 1 2 3; do
   ip netns exec "$name-$i" "$snowflk" serve --cluster-id 1 --node-id "$i" --peers "$peers" \
+    --listen-peers "10.77.0.$i:7001" --listen-clients "10.77.0.$i:6379" --allow-unprotected all \
     --data-dir "$work/n$i" --segment-size 64KiB --bootstrap >"$work/n$i.log" 2>&1 &
   nodes+=($!)
 done
@@ -80,5 +81,4 @@ for i in 2 3; do echo "10.77.0.1 n1" >>"/etc/netns/$name-$i/hosts"; done
 wait_for 20 says OK 3 SET k v || fail "the cluster does not begin"
 says raft_peers_up:2 3 INFO raft || fail "node 1 is not found"
 [ "$(ask 1 GET k)" = v ] || fail "node 1 does not serve clients of another machine"
-grep -q 'name n2 resolves only to a loopback address' "$work/n2.log" || fail "node 2 does not warn"
 echo "named_nodes: holds"

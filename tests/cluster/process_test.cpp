@@ -10,7 +10,7 @@ namespace snowflk::real::test {
 
 TEST_CASE("SIGHUP does not end a node, and INFO shows that SIGUSR1 has cut it off") {
   StandaloneNode server;
-  server.start({"--bootstrap"});
+  server.start({"--bootstrap", "--cut-signals", "on"});
   REQUIRE(server.serves());
   LocalNode& node = server.node();
   node.process->signal(SIGHUP);
@@ -21,7 +21,7 @@ TEST_CASE("SIGHUP does not end a node, and INFO shows that SIGUSR1 has cut it of
   CHECK(tells(node, "raft_state:running\r\nraft_role"));
   server.stop();
 
-  server.start({"--cut-signals", "off"});
+  server.start();
   REQUIRE(server.serves());
   node.process->signal(SIGUSR1);
   CHECK(server.logs("SIGUSR1 is ignored: cut_signals is off"));

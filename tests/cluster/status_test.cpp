@@ -24,7 +24,7 @@ TEST_CASE("a joining node without the cluster's users is not admitted by default
   cluster.start(1, {"--cluster-id", "7", "--node-id", "1", "--peers", "1=" + cluster.peer_at(1),
                     "--users-file", cluster.path("users")});
   REQUIRE(cluster.becomes_healthy(1));
-  cluster.start(2, {"--join", cluster.at(1), "--node-id", "2"});
+  cluster.start(2, {"--join", cluster.at(1), "--node-id", "2", "--allow-weaker", "on"});
   REQUIRE(tells(cluster.node(2), "raft_state:waiting"));
   const std::string login = " --user boss --password-file password";
   const std::string weak = "node 2 has weaker security settings than the members";
@@ -35,7 +35,7 @@ TEST_CASE("a joining node without the cluster's users is not admitted by default
 
   cluster.kill(2);
   std::filesystem::remove_all(cluster.node(2).data);
-  cluster.start(2, {"--join", cluster.at(1), "--node-id", "2"});
+  cluster.start(2, {"--join", cluster.at(1), "--node-id", "2", "--allow-weaker", "on"});
   REQUIRE(tells(cluster.node(1), "raft_refused_2"));
   CHECK(cluster.fails(1, "member replace 2" + login, 1, weak));
 

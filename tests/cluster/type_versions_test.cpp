@@ -177,6 +177,7 @@ TEST_CASE("a command that crashes every node can be skipped by a build that thro
       return named;
     }));
   }
+  CHECK(read_text_file(nodes.front().log).value().contains("crashed in the command: sell\n"));
   for (LocalNode& node : nodes) tills.run(node, "mended");
   INFO(tills.logs());
   CHECK(client(till::v1::Sell{"tea", 1}) == 4);

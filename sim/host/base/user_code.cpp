@@ -35,6 +35,7 @@ struct CrashHandlerState {
   typed::RunningCommand running;
   std::chrono::milliseconds hang_timeout{10'000};
   bool is_library_call = false;
+  bool hides_arguments = false;
 };
 
 CrashHandlerState& crash_handler_state() {
@@ -51,6 +52,9 @@ std::string_view target_name() {
 std::string phrase(const typed::Call& call) {
   const Target* const target = crash_handler_state().target;
   SNOWFLK_ASSERT(target != nullptr);  // Only a guard's service records a running command.
+  if (crash_handler_state().hides_arguments) {
+    return target->user_type()->commands()[call.command].name;
+  }
   return typed::phrase(*target->user_type(), call);
 }
 
@@ -175,6 +179,8 @@ std::string running_callback() {
   const typed::Call* const call = crash_handler_state().running.call;
   return call != nullptr ? "the command: " + phrase(*call) : running_hook_name();
 }
+
+void hide_command_arguments() { crash_handler_state().hides_arguments = true; }
 
 void start_user_code_watchdog() {
   if (crash_handler_state().target == nullptr && !crash_handler_state().is_library_call) return;

@@ -37,6 +37,9 @@ std::string running_callback();
 /// Starts a watchdog that reports a user callback after 10 seconds of CPU time and ends the
 /// simulated run. No effect without user code. Must be called again after fork().
 void start_user_code_watchdog();
+/// From now on, reports of a crash or a hang name the command without its arguments. A server's
+/// commands hold its clients' data, which its log must not.
+void hide_command_arguments();
 
 /// Starts the watchdog for the testing API, in this process and its future children. They exit with
 /// `kHangExitStatus` if one callback takes `hang_timeout`. Reports go to standard error without a

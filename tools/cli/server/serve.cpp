@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -19,6 +18,7 @@
 #include "core/base/nearest.hpp"
 #include "real/client/join.hpp"
 #include "real/config/config.hpp"
+#include "real/net/listen_addresses.hpp"
 #include "real/os/log.hpp"
 #include "real/os/log_writer.hpp"
 #include "real/server/server.hpp"
@@ -101,13 +101,7 @@ real::Result<void> configure(real::Config& config, const ServeOptions& options,
   if (!options.file.empty()) {
     if (auto result = read_config_file(config, options.file); !result) return result;
   }
-  for (const auto& key : real::keys()) {
-    const std::string variable = real::env_variable_of(key);
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
-    const char* text = std::getenv(variable.c_str());
-    if (text == nullptr) continue;
-    if (auto result = real::set_with_origin(config, key, text, variable); !result) return result;
-  }
+  if (auto result = real::read_environment(config); !result) return result;
   for (const auto& [index, text] : options.settings) {
     const real::Key& key = real::keys()[index];
     if (auto result = real::set_with_origin(config, key, text, real::flag_of(key)); !result) {
@@ -164,10 +158,12 @@ real::Result<void> run_node(real::Config& config, const ServeOptions& options,
   }
   real::start_log(config.log_level, config.options.self, config.log_format == "json",
                   [&process](std::string_view line) { return process.stderr_writer.write(line); });
+  real::await_listen_addresses(config);  // Until the next line, SIGTERM exits at once.
   process.signals.set_shutdown_timeout(node::shutdown_timeout(config.options) + seconds(1));
   const auto server = start_server(config, process.signals, options.sample_fd);
   if (!server) return std::unexpected{server.error()};
   start_user_code_watchdog();
+  hide_command_arguments();
   node::Halt end = (*server)->run();
   if (end.kind == node::HaltKind::stopped) return {};
   if (end.reason.ends_with("not told to bootstrap")) {
