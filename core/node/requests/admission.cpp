@@ -78,9 +78,12 @@ Requests::AdmitResult Requests::admit(const Dependencies& deps, const Origin& or
   if (const auto early_result = check_type_version(deps, origin, command, command_info)) {
     return *early_result;
   }
-  // Only the leader knows the current log time. Older protocol versions have no key expiry.
+  // Only the leader knows the current log time. A node that has just started may not know the
+  // active protocol version yet, but that is at most one below its own.
+  constexpr u16 kTimeMinVersion = wire::ClockReading::kMinProtocolVersion;
   if (command_info.needs_time &&
-      deps.membership.is_version_active(*context.raft, wire::ClockReading::kMinProtocolVersion)) {
+      (context.options.version > kTimeMinVersion ||
+       deps.membership.is_version_active(*context.raft, kTimeMinVersion))) {
     return admit_time_dependent_read(deps, origin, command, command_info);
   }
   if (command_info.access == machine::Access::read) return admit_read(context, origin, command);

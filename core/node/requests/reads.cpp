@@ -55,11 +55,15 @@ void Reads::add(const Origin& origin, Bytes command, Instant deadline,
   any_read_awaits_entry_ = any_read_awaits_entry_ || awaited_entry_index != LogIndex{};
 }
 
-void Reads::clear_awaited_entries() {
-  if (!std::exchange(any_read_awaits_entry_, false)) return;
-  for (std::size_t at = 0; at < waiting_reads_.size(); ++at) {
-    waiting_reads_[at].awaited_entry_index = {};
-  }
+std::vector<Origin> Reads::abandon_reads_awaiting(LogIndex applied) {
+  std::vector<Origin> origins;
+  if (!std::exchange(any_read_awaits_entry_, false)) return origins;
+  waiting_reads_.remove_if([&](const WaitingRead& read) {
+    if (read.awaited_entry_index > applied) origins.push_back(read.origin);
+    return read.awaited_entry_index > applied;
+  });
+  if (!has_unconfirmed_reads()) is_round_in_flight_ = false;
+  return origins;
 }
 
 bool Reads::has_unconfirmed_reads() const {

@@ -53,8 +53,9 @@ class Reads {
  public:
   void add(const Origin& origin, Bytes command, Instant deadline,
            LogIndex awaited_entry_index = {});
-  /// Stops waiting for this node's own entries, which may never commit after it loses leadership.
-  void clear_awaited_entries();
+  /// Removes the reads that await an entry after `applied`, and returns their origins. Called on a
+  /// node that no longer leads: the entry that would give them the time may never be committed.
+  std::vector<Origin> abandon_reads_awaiting(LogIndex applied);
   [[nodiscard]] std::size_t size() const { return waiting_reads_.size() + fetching_reads_.size(); }
   [[nodiscard]] std::size_t fetching_count() const { return fetching_reads_.size(); }
 

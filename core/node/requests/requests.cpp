@@ -44,7 +44,11 @@ void Requests::on_raft_output(const Context& context, std::span<const raft::Read
     forwards_.set_leader(
         leader, outcomes_are_known ? context.now + context.options.election_timeout_max : kNever);
   }
-  if (!context.is_leader()) reads_.clear_awaited_entries();
+  if (!context.is_leader()) {
+    for (const Origin& origin : reads_.abandon_reads_awaiting(context.replica.applied())) {
+      context.answer(origin, machine::NodeError::no_leader);
+    }
+  }
   for (const raft::ReadOutcome& outcome : reads) reads_.on_round_result(outcome);
 }
 

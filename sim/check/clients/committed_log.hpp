@@ -13,12 +13,13 @@ namespace snowflk::sim {
 struct CommittedEntry {
   Term term;
   u64 payload_hash = 0;
-  u64 client_events = 0;  // history length when the entry was first applied
-  NodeId applied_by;      // the first node to apply the entry
-  WallTime time;          // timestamp assigned by the leader
-  u16 version = 0;        // protocol version in effect at this entry
-  Instant applied_at{};   // simulator time, unaffected by clock faults
-  i64 clock_lead_ms = 0;  // how far the log says that its time is ahead of Unix time
+  u64 client_events = 0;         // history length when the entry was first applied
+  NodeId applied_by;             // the first node to apply the entry
+  WallTime time;                 // timestamp assigned by the leader
+  u16 version = 0;               // protocol version in effect at this entry
+  Instant applied_at{};          // simulator time, unaffected by clock faults
+  bool has_steady_time = false;  // the leader's timestamps follow its monotonic clock
+  i64 clock_lead_ms = 0;         // how far the log says that its time is ahead of Unix time
 };
 
 class CommittedLog {

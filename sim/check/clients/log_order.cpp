@@ -225,7 +225,8 @@ class LogOrderChecker {
         if (read) read->recorded = history_.reply(operation(id));
       }
       if (read && !history_.reply(operation(id)).empty()) {
-        const u64 earliest_index = newest_seen_before_event[operation(id).invoked_event];
+        const u64 earliest_index =
+            first_timely_index(id, *read, newest_seen_before_event[operation(id).invoked_event]);
         if (Finding finding = linearize_read(id, *read, earliest_index)) {
           finding->site.operations = {id};
           return finding;
@@ -236,6 +237,23 @@ class LogOrderChecker {
       }
     }
     return std::nullopt;
+  }
+
+  /// A read that gets the time must see an entry whose timestamp is recent, so skips those that
+  /// were applied well before it was sent.
+  u64 first_timely_index(OperationId id, const typename Replay::Read& read, u64 index) const {
+    if constexpr (requires { replay_.needs_time(read); }) {
+      constexpr Duration kTimestampAgeMax = milliseconds(20);  // a tick, plus drift and rounding
+      const auto is_outdated = [&](const CommittedEntry& entry) {
+        return entry.has_steady_time &&
+               entry.applied_at + kTimestampAgeMax < operation(id).invoked_at;
+      };
+      while (replay_.needs_time(read) && index != 0 && index < log_.entries().size() &&
+             is_outdated(log_.entries()[index - 1])) {
+        index += 1;
+      }
+    }
+    return index;
   }
 
   bool read_matches_state(OperationId id, const typename Replay::Read& read, u64 entries) {

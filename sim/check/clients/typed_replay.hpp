@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/kv/service.hpp"
+#include "core/typed/typed_service.hpp"
 #include "core/typed/versioned.hpp"
 #include "sim/base/history.hpp"
 #include "sim/check/clients/committed_log.hpp"
@@ -64,6 +65,10 @@ class TypedReplay {
 
   [[nodiscard]] std::optional<Read> parse_read_command(
       std::span<const std::string_view> words) const;
+  /// Whether the reply to `read` may depend on the time.
+  [[nodiscard]] bool needs_time(const Read& read) const {
+    return type_.commands()[typed::decode_call(type_, read).value().command].reads_time;
+  }
   /// Appends the reply to `read` in the state after `entries` entries. REQUIRES: entries <= size().
   void append_read_reply(const Read& read, u64 entries, std::string& reply);
   /// The state after `entries` entries. Borrowed until the next call. REQUIRES: entries <= size().

@@ -42,6 +42,18 @@ TEST_CASE("keys expire without writes, and without expiry times nothing is writt
   }
 }
 
+TEST_CASE("a deposed leader does not answer TTL with the time of its successor's last entry") {
+  Three cluster;
+  cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});
+  cluster.host(cluster.leader).cut_off = true;
+  cluster.run(milliseconds(100));
+  const auto asked = cluster.request(cluster.leader, {"PTTL", "k"});
+  cluster.run(seconds(3));
+  cluster.host(cluster.leader).cut_off = false;
+  cluster.run(seconds(1));
+  CHECK(cluster.reply(asked).starts_with("-CLUSTERDOWN"));
+}
+
 TEST_CASE("log time follows only a majority of wall clocks, and never stops") {
   Three cluster;
   cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});

@@ -8,6 +8,7 @@
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
+#include "sim/check/clients/typed_replay.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -51,6 +52,16 @@ bool may_abandon_requests(const Step& step) {
          peek_kind(step.view.received_frame) == wire::kFrameKindOf<wire::ForwardReply>;
 }
 
+/// Whether a leader steps down with a read that needs the current time, which it can no longer get.
+bool abandons_timed_read(const Step& step, const Request& request) {
+  if (!has_event<raft::SteppedDown>(step.view.events)) return false;
+  const History& history = step.world.history();
+  std::vector<std::string_view> words;
+  history.words(history.operation(request.operation), words);
+  const auto payload = payload_of(kv::service_of(step.world.options().type), words);
+  return step.view.state->replica().classify(payload, UINT16_MAX).needs_time;
+}
+
 /// Returns nullopt unless `text` is one of the errors that depend on the request's age.
 std::optional<bool> explains_timeout(const Step& step, std::string_view text,
                                      const Request* request) {
@@ -60,6 +71,7 @@ std::optional<bool> explains_timeout(const Step& step, std::string_view text,
     return std::nullopt;
   }
   if (request == nullptr || may_abandon_requests(step)) return true;
+  if (text == machine::kNoLeaderText && abandons_timed_read(step, *request)) return true;
   Duration timeout = options.request_timeout;
   if (text == machine::kNoLeaderText) timeout = std::min(timeout, options.park_timeout);
   // A follower stops waiting for a former leader after one election timeout.
