@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/node/membership/second_history.hpp"
 
 namespace snowflk::node {
 
@@ -162,8 +163,17 @@ const PeerHandshake* MemberDirectories::handshake_of(NodeId member) const {
 }
 
 /// A peer whose table is at least as recent as ours is authoritative for this node's directory id.
+/// Indexes of different histories are not comparable. There, the node that bootstrapped yields: a
+/// cluster that knows it by another directory must have existed before.
 bool MemberDirectories::is_replaced(const PeerHandshake& peer_handshake) const {
-  if (!begun() || !peer_handshake.begun || peer_handshake.restored != restored()) return false;
+  if (!begun() || !peer_handshake.begun) return false;
+  if (are_from_different_histories(table(), peer_handshake.table)) {
+    const bool has_bootstrapped =
+        is_initial_member(identity_.node) && latest_state_.lost_votes_up_to_term == Term{};
+    return has_bootstrapped && peer_handshake.table.has_membership_changed() &&
+           peer_handshake.table.find(identity_.node) != nullptr;
+  }
+  if (peer_handshake.restored != restored()) return false;
   if (peer_handshake.table.as_of == LogIndex{} || peer_handshake.table.as_of < as_of()) {
     return false;
   }
@@ -180,6 +190,7 @@ bool MemberDirectories::refuses(NodeId member) const {
   if (handshake->begun && handshake->restored != restored()) {
     return true;  // The two nodes were not restored from the same backup.
   }
+  if (are_from_different_histories(table(), handshake->table)) return true;
   // A node that is not listed has been admitted by an entry that this node has not applied yet.
   const KnownDirectory* recorded = latest_state_.table.find(member);
   return recorded != nullptr && handshake->own != recorded->id && !is_confirmed_by_peer(*handshake);
@@ -192,6 +203,7 @@ bool MemberDirectories::refuses(NodeId member) const {
 bool MemberDirectories::is_confirmed_by_peer(const PeerHandshake& unconfirmed) const {
   return std::ranges::any_of(peer_handshakes_, [&](const PeerHandshake& other) {
     if (!other.begun || other.table.as_of <= as_of()) return false;
+    if (are_from_different_histories(table(), other.table)) return false;
     const KnownDirectory* recorded = latest_state_.table.find(other.from);
     const bool is_trusted = recorded == nullptr || other.own == recorded->id;
     return is_trusted && other.table.id_of(unconfirmed.from) == unconfirmed.own;
@@ -282,7 +294,8 @@ bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {
       set_id(peer_handshake.from, peer_handshake.own);
     }
     const bool has_newer_table = peer_handshake.begun && peer_handshake.restored == restored() &&
-                                 peer_handshake.table.as_of > as_of();
+                                 peer_handshake.table.as_of > as_of() &&
+                                 !are_from_different_histories(table(), peer_handshake.table);
     if (has_newer_table && peer_handshake.table.has_membership_changed() && own_record == nullptr) {
       latest_state_.table = peer_handshake.table;
     }

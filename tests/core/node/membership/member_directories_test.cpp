@@ -91,6 +91,39 @@ TEST_CASE("a node that has missed a replacement trusts only a known member") {
   CHECK(behind.refuses(NodeId{2}));
 }
 
+TEST_CASE("of two histories, only the node that has bootstrapped yields") {
+  const auto member_of = [](u32 self, const std::vector<bitcask::KnownDirectory>& members,
+                            u64 as_of) {
+    const bitcask::Identity identity{.cluster = ClusterId{7}, .node = NodeId{self}};
+    bitcask::DirectoryIds disk = bitcask::bootstrapped_ids(identity, {NodeId{1}});
+    disk.ids = {std::ranges::find(members, identity.node, &bitcask::KnownDirectory::member)->id};
+    disk.founders = {NodeId{1}};
+    disk.members = members;
+    disk.as_of = LogIndex{as_of};
+    disk.as_of_term = Term{1};
+    MemberDirectories directories{identity, disk.founders};
+    directories.open(disk, 0);
+    return directories;
+  };
+  const auto handshake_of = [](u32 from, const MemberDirectories& directories) {
+    std::vector<std::byte> scratch;
+    return PeerHandshake::of(NodeId{from}, directories.directories(Term{1}, scratch)).value();
+  };
+  const std::vector<bitcask::KnownDirectory> first{{NodeId{1}, 11}, {NodeId{2}, 21, true}};
+  const u32 joined = GENERATE(2U, 3U);
+  const std::vector<bitcask::KnownDirectory> second{{NodeId{1}, 13}, {NodeId{joined}, 23, true}};
+  const u64 second_as_of = GENERATE(5U, 50U);
+  MemberDirectories original = member_of(2, first, 10);
+  const MemberDirectories bootstrapped = member_of(1, second, second_as_of);
+  CHECK(bootstrapped.is_replaced(handshake_of(2, original)));
+  CHECK_FALSE(original.is_replaced(handshake_of(1, bootstrapped)));
+  original.on_handshake(handshake_of(1, bootstrapped));
+  original.on_handshake(handshake_of(joined, member_of(joined, second, second_as_of)));
+  CHECK_FALSE(original.is_removed());
+  CHECK(original.refuses(NodeId{1}));
+  CHECK((joined == 2 || original.refuses(NodeId{joined})));
+}
+
 TEST_CASE("a cluster begins when every member has stored the ids of all") {
   Members members = three();
   members.talk({1, 2});
