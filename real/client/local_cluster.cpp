@@ -1,4 +1,5 @@
 #include "real/client/local_cluster.hpp"
+#include "real/disk/directory.hpp"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -227,7 +228,10 @@ void LocalCluster::retire(LocalNode& node) {
 
 Result<void> LocalCluster::start(LocalNode& node) {
   std::vector<std::string> argv{options_.program, "serve", "--config", node.config};
-  if (!node.joins && !std::filesystem::exists(node.data)) argv.emplace_back("--bootstrap");
+  // A directory with a lock file but no metadata is that of an interrupted first start.
+  const bool is_first_start = !std::filesystem::exists(node.data) ||
+                              (has_marker(node.data, "LOCK") && !is_bootstrapped(node.data));
+  if (!node.joins && is_first_start) argv.emplace_back("--bootstrap");
   argv.insert(argv.end(), options_.extra_args.begin(), options_.extra_args.end());
   auto process = Process::start(argv, node.log);
   if (!process) return std::unexpected{process.error()};

@@ -59,7 +59,7 @@ class LocalCluster {
   /// Membership changes from earlier runs in this directory are preserved.
   static Result<LocalCluster> make(const LocalClusterOptions& options);
 
-  /// Starts a node that is not running. Bootstraps it if it has no data directory yet.
+  /// Starts a node that is not running. Bootstraps it on its first start.
   Result<void> start(LocalNode& node);
   Result<void> start_all();
   /// Adds a node without starting it. Invalidates references to other nodes.

@@ -19,7 +19,6 @@
 namespace snowflk::real {
 namespace {
 
-constexpr const char* kRefusedMarkerFile = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
 /// Creates a directory and any missing parents, appending each new path to `created`.
@@ -60,9 +59,9 @@ Result<void> reject_foreign_files(const std::string& path, const std::string& jo
   std::string foreign_name;
   for (const std::string& name : *names) {
     if (bitcask::parse_file_name(name)) return {};
-    // Allow a stale lock file, TYPE files from an interrupted bootstrap, and lost+found.
-    const bool is_ignorable =
-        name == "LOCK" || name == "TYPE" || name == "TYPE.new" || name == "lost+found";
+    // Allow what an earlier process may have left, and lost+found.
+    const bool is_ignorable = name == "LOCK" || name == kBackupSocketFile || name == "TYPE" ||
+                              name == "TYPE.new" || name == "lost+found";
     if (is_ignorable || is_journal_file(path, name, journal)) continue;
     if (foreign_name.empty() || name < foreign_name) foreign_name = name;
   }
@@ -88,6 +87,26 @@ Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes 
       ids_files_buffer.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
 }
 
+/// Returns no bytes, or zeros, if the file is unreadable. Startup reports such errors.
+std::vector<std::byte> read_store_file(const std::string& directory, bitcask::FileId file) {
+  std::error_code error;
+  const auto size = std::filesystem::file_size(path_of(directory, file), error);
+  std::vector<std::byte> bytes(error ? 0 : size);
+  std::ignore = read_if_exists(path_of(directory, file), bytes);
+  return bytes;
+}
+
+std::optional<bitcask::Meta> read_current_meta(const std::string& directory) {
+  bitcask::MetaSlots slots;
+  for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
+    bitcask::read_meta_file(read_store_file(directory, {bitcask::FileKind::meta, file}), file,
+                            slots);
+  }
+  const bitcask::MetaChoice choice = bitcask::choose_meta(slots);
+  if (choice.kind != bitcask::MetaChoice::Kind::found) return std::nullopt;
+  return choice.meta;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> list_directory(const std::string& path) {
@@ -110,23 +129,21 @@ std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path)
   return bitcask::decode_directory_ids(bytes);
 }
 
+bool has_marker(const std::string& path, const char* name) {
+  return ::access((path + "/" + name).c_str(), F_OK) == 0;
+}
+
+bool is_bootstrapped(const std::string& path) {
+  return !path.empty() && read_current_meta(path) && !has_marker(path, kBackupMarkerFile) &&
+         !has_marker(path, kRefusedMarkerFile);
+}
+
 std::optional<bitcask::Manifest> read_current_manifest(const std::string& path) {
-  const auto contents = [&](bitcask::FileId file) {
-    std::error_code error;
-    const auto size = std::filesystem::file_size(path_of(path, file), error);
-    std::vector<std::byte> bytes(error ? 0 : size);
-    std::ignore = read_if_exists(path_of(path, file), bytes);
-    return bytes;
-  };
-  bitcask::MetaSlots slots;
-  for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
-    bitcask::read_meta_file(contents({bitcask::FileKind::meta, file}), file, slots);
-  }
-  const bitcask::MetaChoice choice = bitcask::choose_meta(slots);
-  if (choice.kind != bitcask::MetaChoice::Kind::found) return std::nullopt;
-  const auto bytes = contents({bitcask::FileKind::manifest, choice.meta.manifest});
+  const auto meta = read_current_meta(path);
+  if (!meta) return std::nullopt;
+  const auto bytes = read_store_file(path, {bitcask::FileKind::manifest, meta->manifest});
   auto manifest = bitcask::decode_manifest(bytes);
-  if (!manifest || bitcask::manifest_crc(bytes) != choice.meta.manifest_crc) return std::nullopt;
+  if (!manifest || bitcask::manifest_crc(bytes) != meta->manifest_crc) return std::nullopt;
   return *std::move(manifest);
 }
 

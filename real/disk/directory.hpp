@@ -15,6 +15,10 @@ namespace snowflk::real {
 /// An empty file that marks a directory as a backup. A backup lacks later votes and log entries, so
 /// no node may start on it.
 inline constexpr const char* kBackupMarkerFile = "BACKUP";
+/// An empty file that marks a directory as that of a second cluster with the same id.
+inline constexpr const char* kRefusedMarkerFile = "REFUSED";
+/// The socket of a running node (real/server/backup_socket.hpp).
+inline constexpr const char* kBackupSocketFile = "SOCKET";
 
 /// The directory contents that a node needs to boot.
 struct BootFiles {
@@ -72,6 +76,13 @@ Result<std::vector<std::string>> list_directory(const std::string& path);
 /// Reads the directory ids stored in `path` without locking. Returns nullopt if they are
 /// unreadable.
 std::optional<bitcask::DirectoryIds> read_directory_ids(const std::string& path);
+
+/// Whether the directory `path` has the marker file `name`.
+bool has_marker(const std::string& path, const char* name);
+
+/// Whether a node's first start has got far enough that it restarts on `path` without
+/// bootstrapping. False for a directory on which no node may start.
+bool is_bootstrapped(const std::string& path);
 
 /// Reads the current manifest in `path` without locking. Returns nullopt if it is unreadable.
 std::optional<bitcask::Manifest> read_current_manifest(const std::string& path);

@@ -50,6 +50,7 @@ NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
       notifier_(std::move(callbacks), callback_thread),
       service_(notifier_.make_service(type)),
       config_(read_node_config(config, *service_)),
+      requires_new_directory_(config.bootstrap && config.reserved_ports == nullptr),
       timeout_(milliseconds(config.patience.count())),
       calls_(config.sessions, timeout_),
       wakeup_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
@@ -160,6 +161,11 @@ void NodeThread::run() {
 
 /// Returns why the node has failed; empty if it was asked to stop.
 std::string NodeThread::serve() {
+  if (requires_new_directory_ && is_bootstrapped(config_.data_dir)) {
+    return config_.data_dir +
+           " is already bootstrapped: set bootstrap only for the first start, because after the "
+           "loss of a disk it would create a second, empty cluster";
+  }
   complete_node_config(config_);
   std::error_code stat_error;  // Such an error is reported later, when the directory is opened.
   if (!config_.options.bootstrap && !std::filesystem::exists(config_.data_dir, stat_error) &&

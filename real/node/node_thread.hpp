@@ -65,6 +65,7 @@ class NodeThread final : private InProcessClient {
   CallbackNotifier notifier_;
   std::unique_ptr<kv::Service> service_;
   Config config_;
+  bool requires_new_directory_;
   Duration timeout_;
   LocalCallTracker calls_;
   Fd wakeup_fd_;

@@ -106,6 +106,25 @@ TEST_CASE("writes are acknowledged while the sync of LOG_END hangs or lacks spac
   CHECK(server.serves());
 }
 
+TEST_CASE("an interrupted first start is completed by exactly one of the two commands") {
+  const Fault fault = GENERATE(Fault{"fallocate", EFBIG, "seg-"}, Fault{"rename", EIO, "MANIFEST"},
+                               Fault{"write", EIO, "meta.0"}, Fault{"write", EIO, "meta.1"},
+                               Fault{"open", EIO, "ids.1"});
+  CAPTURE(fault.call, fault.file);
+  const FailingCalls calls;
+  StandaloneNode server;
+  calls.set({fault});
+  server.start({"--bootstrap"}, calls.starter());
+  REQUIRE(server.end() == "with exit code 2");
+  const StandaloneNode::Words flag{"--bootstrap"};
+  const bool needs_flag = !is_bootstrapped(server.node().data);
+  server.start(needs_flag ? StandaloneNode::Words{} : flag);
+  CHECK(server.end() == "with exit code 1");
+  CHECK(server.last_line().contains(needs_flag ? "with --bootstrap" : "without --bootstrap"));
+  server.start(needs_flag ? flag : StandaloneNode::Words{});
+  CHECK(server.serves());
+}
+
 TEST_CASE("a node under load stops at a failed write, reports it, and loses nothing") {
   StandaloneNode server;
   const FailingCalls calls;

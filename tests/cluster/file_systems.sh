@@ -45,7 +45,9 @@ soon() {
 ask() { timeout 60 redis-cli -h 127.0.0.1 -p 6301 "$@" 2>&1; }
 says() { ask "${@:2}" | grep -q "$1"; }
 start() {  # start ID DIRECTORY PEERS
-  "$snowflk" serve --cluster-id 1 --node-id "$1" --data-dir "$2" --peers "$3" --bootstrap \
+  local first=()
+  [ -e "$2" ] || first=(--bootstrap)
+  "$snowflk" serve --cluster-id 1 --node-id "$1" --data-dir "$2" --peers "$3" "${first[@]}" \
     --listen-clients "127.0.0.1:630$1" --segment-size 4MiB >>"$work/$1.log" 2>&1 &
   nodes[$1]=$!
 }

@@ -29,8 +29,11 @@ class GrowingCluster {
     found();
     REQUIRE(answers(node(1), {"SET", "first", "yes"}, "OK"));
   }
-  void found() {
-    start(1, {"--cluster-id", "7", "--node-id", "1", "--peers", "1=" + peer_at(1), "--bootstrap"});
+  void found() { restart_first({"--bootstrap"}); }
+  void restart_first(Words flags = {}) {
+    flags.insert(flags.end(),
+                 {"--cluster-id", "7", "--node-id", "1", "--peers", "1=" + peer_at(1)});
+    start(1, flags);
   }
 
   std::vector<LocalNode>& nodes() { return nodes_; }

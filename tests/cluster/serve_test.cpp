@@ -178,6 +178,7 @@ TEST_CASE("a directory, a port or a journal that is in use gives exit code 2") {
   recorded.insert(recorded.end(), {"--bootstrap", "--journal", journal, "--journal-size", "1MiB"});
   auto first = bench.start(recorded);
   REQUIRE(bench.serves());
+  std::erase(recorded, "--bootstrap");
   auto second = bench.start(recorded);
   Bench other;
   auto elsewhere = other.words();

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <thread>
 
+#include "real/disk/directory.hpp"
 #include "real/disk/type_file.hpp"
 #include "snowflk/client.hpp"
 #include "snowflk/map.hpp"
@@ -47,7 +48,8 @@ std::string read_log(const LocalNode& node) {
 std::string served_by(const std::string& name, const LocalNode& node) {
   const std::string out = node.log + "." + name;
   const std::string command = "timeout 3 " + program(name) + " serve --config " + node.config +
-                              " --bootstrap > " + out + " 2>&1";
+                              (is_bootstrapped(node.data) ? "" : " --bootstrap") + " > " + out +
+                              " 2>&1";
   static_cast<void>(std::system(command.c_str()));
   std::ifstream file{out};
   return std::string{std::istreambuf_iterator<char>{file}, {}};

@@ -1,7 +1,7 @@
 // Runs a cluster member inside your process.
 //
 //   snowflk::Node<Counter> node{{.cluster_id = 1, .node_id = 1, .peers = {{1, "10.0.0.1:7101"}},
-//                                .data_dir = "data", .bootstrap = true}};
+//                                .data_dir = "data", .bootstrap = is_first_start}};
 //   std::int64_t total = node.submit(Add{5}).get();
 //
 // Thread safety: the node runs on its own thread, and all callbacks run on a second one. Its
@@ -39,7 +39,7 @@ struct NodeConfig {
 
   std::map<std::string, std::string> settings{};  // any setting: {{"segment_size", "4MiB"}}
   std::string file{};                             // a YAML file, as for `serve --config`
-  bool bootstrap = false;                         // create a new cluster, as `serve --bootstrap`
+  bool bootstrap = false;                         // first start only, as `serve --bootstrap`
   bool trust_state = false;                       // as `serve --trust-state`
 
   /// The timeout of a call. If `pending_max` calls are pending, a new one may first block for this
@@ -55,7 +55,7 @@ struct NodeConfig {
   /// Receives diagnostic log messages. If null, the node logs nothing.
   std::function<void(std::string_view level, std::string_view line)> log{};
 
-  /// Set by local_cluster(). Keeps this node's ports reserved for as long as it lives.
+  /// Set by local_cluster(). Keeps this node's ports reserved, and lets `bootstrap` stay set.
   std::shared_ptr<const void> reserved_ports{};
 };
 

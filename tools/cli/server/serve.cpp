@@ -18,6 +18,7 @@
 #include "core/base/nearest.hpp"
 #include "real/client/join.hpp"
 #include "real/config/config.hpp"
+#include "real/disk/directory.hpp"
 #include "real/net/listen_addresses.hpp"
 #include "real/os/log.hpp"
 #include "real/os/log_writer.hpp"
@@ -141,6 +142,12 @@ real::Result<void> run_node(real::Config& config, const ServeOptions& options,
   using real::permanent_failure;
   const auto config_result = configure(config, options, process);
   if (!config_result) return permanent_failure(config_result.error().text);
+  if (options.bootstrap && real::is_bootstrapped(config.data_dir)) {
+    return permanent_failure(fmt::format(
+        "{} is already bootstrapped: start the node without --bootstrap. Keep the flag out of "
+        "scripts, because after the loss of a disk it would create a second, empty cluster",
+        config.data_dir));
+  }
   std::string warning;
   if (auto discovered = real::discover_cluster(config, warning); !discovered) return discovered;
   if (!warning.empty()) process.log_message(config, real::LogLevel::warn, warning);
@@ -214,7 +221,7 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_option("--config", options->file,
                      "The configuration, a YAML file; see docs/node.yml");
   command.add_flag("--bootstrap", options->bootstrap,
-                   "Create a new log in an empty directory; only for the first start of a node");
+                   "Create a new cluster; only for the first start of a node, and refused later");
   command.add_flag("--trust-state", options->clears_suspected_divergence,
                    "Trust this node's state although no majority has confirmed it, so that the "
                    "node sends its snapshot to others");
