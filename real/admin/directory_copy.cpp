@@ -1,6 +1,7 @@
 #include "real/admin/directory_copy.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -9,7 +10,9 @@
 #include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/format/merged_file.hpp"
-#include "core/node/api/options.hpp"
+#include "core/kv/service.hpp"
+#include "real/admin/log_replay.hpp"
+#include "real/admin/restore_epoch.hpp"
 #include "real/admin/snapshot_report.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
@@ -31,6 +34,14 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
     if (directory.size_of(copy)) files.push_back(copy);
   }
   return files;
+}
+
+u64 next_file_number(const bitcask::Manifest& manifest, const DataDirectory& directory) {
+  u64 number = 0;
+  for (const bitcask::FileId file : listed_files(manifest, directory)) {
+    number = std::max(number, file.number + 1);
+  }
+  return number;
 }
 
 /// Moves from `directory` on success. The error names a file that is corrupt or missing.
@@ -112,13 +123,20 @@ class Copier {
     perform(bitcask::SyncDirectory{});
     find_log_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
-    write_metadata();
+    write_source_metadata();
     write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
     verify(may_mark_corrupt());
     write_log_end({{last_batch_}}, 0);
+    if (stats_.last_index < source_.required_index) {
+      record_source_error(AdminError::io,
+                          "the log lacks entries that its node has confirmed; retry");
+    }
     if (restore_ && !error_) finish_restore();
-    // A restore reads its default member list from the ids files.
-    if (!restore_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
+    // A restore reads its default member list, and any divergence, from the ids files.
+    if (!restore_ && source_.ids &&
+        (!source_.ids->members.empty() || source_.may_have_diverged())) {
+      write_ids(*source_.ids, source_.manifest.members);
+    }
     if (error_) return std::unexpected{*error_};
     return stats_;
   }
@@ -202,14 +220,19 @@ class Copier {
     perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
   }
 
-  void write_metadata() {
+  /// A restored directory is a cluster of one until its log has been applied.
+  void write_source_metadata() {
     bitcask::Manifest manifest = source_.manifest;
     bitcask::Meta meta = source_.meta;
     if (restore_) {
       manifest.identity = meta.identity = restore_->identity;
-      manifest.members = restore_->members;
+      manifest.members = {restore_->identity.node};
       meta.has_ids = true;
     }
+    write_metadata(manifest, meta);
+  }
+
+  void write_metadata(const bitcask::Manifest& manifest, bitcask::Meta meta) {
     std::vector<std::byte> bytes;
     bitcask::encode_manifest(manifest, bytes);
     write_file({bitcask::FileKind::manifest, manifest.generation}, bytes);
@@ -250,22 +273,23 @@ class Copier {
     bitcask::Manifest& manifest = source_.manifest;
     const SnapshotReport found = check_snapshot(manifest, source_.directory, RecordFilter::corrupt);
     if (found.corrupt_keys.empty()) return;
-    u64 number = 0;
-    for (const bitcask::FileId file : listed_files(manifest, source_.directory)) {
-      number = std::max(number, file.number + 1);
-    }
+    const u64 number = next_file_number(manifest, source_.directory);
     bitcask::HintEncoder encoder{number};
     std::vector<std::byte> bytes;
     for (const std::string& key : found.corrupt_keys) {
       encoder.row(as_bytes(key), bitcask::kCorruptValueLocation.pack(), bytes);
     }
     encoder.finish(bytes);
+    append_hint(number, bytes, manifest);
+    write_source_metadata();
+  }
+
+  void append_hint(u64 number, std::vector<std::byte>& bytes, bitcask::Manifest& manifest) {
     bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
     write_file({bitcask::FileKind::hint, number}, bytes);
     manifest.hints.push_back({.number = number, .bytes = bytes.size()});
     stats_.files += 1;
     stats_.bytes += bytes.size();
-    write_metadata();
   }
 
   /// Verifies the copy by running recovery on it and reading all live records. With `mark_corrupt`,
@@ -295,35 +319,78 @@ class Copier {
     stats_.corrupt_values = snapshot.known_lost_keys.size();
   }
 
-  bool write_ids(const bitcask::DirectoryIds& ids) {
+  bool write_ids(const bitcask::DirectoryIds& ids, const std::vector<NodeId>& initial_members) {
     std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
     bitcask::encode_directory_ids(ids, bytes);
     for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
       write_file({bitcask::FileKind::ids, number}, bytes);
     }
-    write_log_end(
-        {{last_batch_}},
-        bitcask::own_directory_id(ids, restore_ ? restore_->members : source_.manifest.members));
+    write_log_end({{last_batch_}}, bitcask::own_directory_id(ids, initial_members));
     return perform(bitcask::SyncDirectory{});
   }
 
-  /// Gives the directory a new id and removes the backup marker. The node will ignore what the log
-  /// says about the old cluster's members and directories.
-  void finish_restore() {
+  /// Gives the directory a new id. The node will ignore what the log up to `last` says about the
+  /// old cluster's members and directories.
+  bool write_restored_ids(const std::vector<NodeId>& members, LogIndex last) {
     bitcask::DirectoryIds ids;
     ids.generation = 1;
     ids.identity = restore_->identity;
-    ids.begun = restore_->members.size() == 1;
-    ids.as_of = stats_.last_index;
-    // Older formats have no membership changes, and older releases cannot read this field.
-    if (source_.meta.format >= node::meta_format_of(raft::kWholeRaftSince)) {
-      ids.restored = stats_.last_index;
-    }
-    for (const NodeId member : restore_->members) {
+    ids.begun = members.size() == 1;
+    ids.as_of = ids.restored = last;
+    for (const NodeId member : members) {
       const bool is_self = member == ids.identity.node;
       ids.ids.push_back(is_self ? bitcask::make_restored_directory_id(entropy(), fingerprint_) : 0);
     }
-    if (!write_ids(ids)) return;
+    return write_ids(ids, members);
+  }
+
+  void remove_unlisted_files(const bitcask::Manifest& manifest, const DataDirectory& directory) {
+    std::vector<bitcask::FileId> kept = listed_files(manifest, directory);
+    kept.push_back({bitcask::FileKind::manifest, manifest.generation});
+    const auto found = destination_.files();
+    if (!found) return fail(found.error().text);
+    for (const bitcask::FoundFile& it : *found) {
+      if (std::ranges::find(kept, it.file) == kept.end()) perform(bitcask::Unlink{.file = it.file});
+    }
+  }
+
+  /// Replaces the log with a snapshot in a later epoch, as if the node had installed one.
+  AdminResult<void> move_to_later_epoch() {
+    const auto term = replay_log(destination_, files_, restore_->identity, *restore_->type);
+    if (!term) return std::unexpected{term.error()};
+    auto replayed = CopySource::open(destination_.path(), kv::service_of(restore_->type).type());
+    if (!replayed) return std::unexpected{replayed.error()};
+    bitcask::Manifest& manifest = replayed->manifest;
+    const auto start = restored_start_index(manifest.snapshot, source_.meta.identity.cluster,
+                                            restore_->identity.cluster);
+    if (!start) return std::unexpected{start.error()};
+    const auto state = renumbered_snapshot_state(replayed->directory, manifest, *start);
+    if (!state) return std::unexpected{state.error()};
+    // Programs of different versions append different numbers of entries.
+    fingerprint_ = mix64(fingerprint_) ^ manifest.snapshot.value;
+
+    remove_unlisted_files(manifest, replayed->directory);
+    const u64 number = next_file_number(manifest, replayed->directory);
+    std::vector<std::byte> bytes;
+    bitcask::HintEncoder{number}.state(*state, bytes);
+    append_hint(number, bytes, manifest);
+    for (bitcask::ManifestSegment& row : manifest.segments) row.compacted = true;
+    manifest.members = restore_->members;
+    manifest.snapshot = *start;
+    manifest.start = {.last_index = *start};
+    manifest.witnessed = {};
+    replayed->meta.term = *term;
+    write_metadata(manifest, replayed->meta);
+    last_batch_.reset();
+    write_restored_ids(restore_->members, *start);
+    return {};
+  }
+
+  /// Turns the copy into a data directory of the new cluster, and removes the backup marker.
+  void finish_restore() {
+    if (!write_restored_ids({restore_->identity.node}, stats_.last_index)) return;
+    if (const auto moved = move_to_later_epoch(); !moved) error_ = moved.error();
+    if (error_) return;
     if (::unlinkat(destination_.fd(), kBackupMarkerFile, 0) != 0) {
       fail(system_failure(std::string{"remove "} + kBackupMarkerFile).text);
     }
@@ -341,13 +408,24 @@ class Copier {
   std::optional<AdminError> error_;  // the first error
 };
 
-/// The entries of `path`, except LOCK and lost+found.
+/// The files are private in any case, so it does no harm if only the owner of `destination` could
+/// change its mode.
+void restrict_permissions(const Directory& destination, const std::string& source) {
+  struct stat from{};
+  struct stat to{};
+  if (::stat(source.c_str(), &from) != 0 || ::fstat(destination.fd(), &to) != 0) return;
+  const mode_t excess = ~from.st_mode & (S_IRWXG | S_IRWXO);
+  ::fchmod(destination.fd(), to.st_mode & ~excess);
+}
+
+/// The entries of `path`, except lost+found and the empty files that a node leaves behind.
 std::vector<std::filesystem::path> contents_of(const std::string& path) {
   std::vector<std::filesystem::path> contents;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator{path, error}) {
     const auto name = entry.path().filename();
-    if (name != "LOCK" && name != "lost+found") contents.push_back(entry.path());
+    if (name == "LOCK" || name == kBackupSocketFile || name == "lost+found") continue;
+    contents.push_back(entry.path());
   }
   return contents;
 }
@@ -390,6 +468,7 @@ AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& des
   if (!contents_of(destination).empty()) {
     return std::unexpected{not_empty_error};  // It was filled before we took the lock.
   }
+  restrict_permissions(*directory, source.directory.path());
   auto stats = Copier{source, *directory, restore}.run();
   if (stats) return stats;
   std::error_code error;

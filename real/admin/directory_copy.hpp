@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "core/machine/machine.hpp"
 #include "real/admin/data_directory.hpp"
 
 namespace snowflk::real {
@@ -15,7 +16,8 @@ namespace snowflk::real {
 /// The identity that a restored directory will have in its new cluster.
 struct RestoreTarget {
   bitcask::Identity identity;
-  std::vector<NodeId> members;  // ascending
+  std::vector<NodeId> members;          // ascending
+  const machine::Type* type = nullptr;  // applies the backup's log; never null
 };
 
 /// The directory to copy, with a consistent view of its metadata and manifest.
@@ -23,11 +25,17 @@ struct CopySource {
   DataDirectory directory;
   bitcask::Meta meta;
   bitcask::Manifest manifest;
-  std::optional<bitcask::DirectoryIds> ids;  // Present in a backup only after a membership change.
+  /// Present in a backup only after a membership change or a divergence.
+  std::optional<bitcask::DirectoryIds> ids;
   bitcask::LogEndSlots log_end;
+  LogIndex required_index{};  // The copy fails if its log ends before this entry.
 
   /// The members as of the last applied membership change, in ascending order.
   [[nodiscard]] std::vector<NodeId> members() const;
+  /// Whether the node has recorded a confirmed or suspected divergence from the other replicas.
+  [[nodiscard]] bool may_have_diverged() const {
+    return ids && (ids->state_has_diverged || ids->suspect_slice_midpoint != 0);
+  }
   static AdminResult<CopySource> open(const std::string& path, const AnyType* type);
 };
 
@@ -39,7 +47,8 @@ struct CopyStats {
 };
 
 /// Writes, syncs and verifies the copy. `destination` must be new or empty, and stays empty after a
-/// failure. Without `restore`, the copy is marked as a backup, so a node refuses to start on it.
+/// failure. It loses the permissions that the source lacks. Without `restore`, the copy is marked
+/// as a backup, so a node refuses to start on it.
 AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& destination,
                                       const std::optional<RestoreTarget>& restore);
 

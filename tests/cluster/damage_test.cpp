@@ -6,7 +6,7 @@
 #include "core/bitcask/io/disk.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
-#include "tests/cluster/asking.hpp"
+#include "tests/cluster/restoring.hpp"
 #include "tests/tools/command.hpp"
 
 namespace snowflk::real::test {
@@ -28,22 +28,9 @@ void corrupt_text(const std::string& directory, const std::string& text) {
   REQUIRE(found);
 }
 
-/// Starts `node` from a backup, as a member of cluster 77. `from` may end with options.
-void restore_as_77(const testing::Scratch& scratch, TestCluster& cluster, LocalNode& node,
-                   const std::string& from) {
-  std::filesystem::remove_all(node.data);
-  REQUIRE(testing::snowflk(scratch, "restore " + from + " " + node.data +
-                                        " --cluster-id 77 --node-id " +
-                                        std::to_string(node.id.value))
-              .exit == 0);
-  for (const char* ids : {"/ids.0", "/ids.1"}) CHECK(std::filesystem::exists(node.data + ids));
-  std::string config = testing::read_whole_file(node.config);
-  std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
-  cluster.start(node);
-}
-
-/// Checks the warnings for a directory marked with suspected, then confirmed, divergence.
-void check_warnings_of_state(const testing::Scratch& scratch, const std::string& data) {
+/// Checks the commands on a directory marked with suspected, then confirmed, divergence.
+void check_diverged_state(const testing::Scratch& scratch, const std::string& data,
+                          const std::string& new_id) {
   for (const bool state_has_diverged : {false, true}) {
     auto ids =
         bitcask::decode_directory_ids(as_bytes(testing::read_whole_file(data + "/ids.0"))).value();
@@ -55,7 +42,16 @@ void check_warnings_of_state(const testing::Scratch& scratch, const std::string&
     std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
     const std::string said = state_has_diverged ? "holds wrong data" : "may have diverged";
     const std::string to = state_has_diverged ? " wrong" : " doubted";
-    CHECK(testing::snowflk(scratch, std::string{"backup "} + data + to).err.contains(said));
+    for (const std::string& copy :
+         {std::string{"backup --allow-stale "}.append(data).append(to),
+          std::string{"restore"}.append(to).append(to).append("-restored").append(new_id)}) {
+      const auto refused = testing::snowflk(scratch, copy);
+      CHECK(refused.exit == 3);
+      CHECK(refused.err.contains("--allow-diverged"));
+      const auto allowed = testing::snowflk(scratch, copy + " --allow-diverged");
+      CHECK(allowed.exit == 0);
+      CHECK(allowed.err.contains(said));
+    }
     const auto inspected = testing::snowflk(scratch, "inspect " + data);
     CHECK(inspected.err.contains(said));
     CHECK(inspected.out.contains(state_has_diverged ? "verdict=refuses" : "verdict=starts"));
@@ -132,8 +128,7 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   TestCluster cluster{kSmallFiles};
   INFO(cluster.logs());
   auto& nodes = cluster.nodes();
-  for (LocalNode& node : nodes) cluster.kill(node);
-  for (LocalNode& node : nodes) restore_as_77(scratch, cluster, node, "b --members 1,2,3");
+  restore_all_as(77, scratch, cluster, "b --members 1,2,3");
   const std::string refusal = "MISCONF the value of a key is damaged: delete or overwrite the key";
   for (const LocalNode& node : nodes) {
     CHECK(answers(node, {"GET", "other"}, "fine"));
@@ -173,20 +168,19 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   load.stop();
   REQUIRE(answers(source, {"SET", "last", "too late"}, "OK"));
   for (LocalNode& node : nodes) cluster.kill(node);
-  CHECK(testing::snowflk(scratch, "backup " + source.data + " d")
-            .err.contains("is not running, so it may be behind"));
+  const u64 id = configured_cluster_id(source) + 1;
+  const std::string new_id = " --cluster-id " + std::to_string(id);
 
-  testing::check_refused(scratch, "backup " + source.data + " a", "the destination is not empty");
-  testing::check_refused(scratch, "restore c new", "a --cluster-id other than");
-  testing::check_refused(scratch, "restore c new --cluster-id 77 --node-id 4",
-                         "not among the members");
+  testing::check_refused(scratch, "backup b a", "the destination is not empty");
+  testing::check_refused(scratch, "restore c new", "needs a --cluster-id from");
+  testing::check_refused(scratch, "restore c new --node-id 4" + new_id, "not among the members");
   CHECK(testing::snowflk(scratch, "serve --data-dir c --config " + source.config)
             .err.contains("is a backup"));
   CHECK(
       testing::snowflk(scratch, "inspect --records a").out.contains(R"(rule=intact key="old\n")"));
   CHECK(testing::snowflk(scratch, "inspect a").err.contains("this is a backup"));
   CHECK(testing::snowflk(scratch, "inspect " + source.data).err.empty());
-  check_warnings_of_state(scratch, source.data);
+  check_diverged_state(scratch, source.data, new_id);
   for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
   CHECK(
       testing::snowflk(scratch, "inspect " + source.data).err.contains("no ids.* file is intact"));
@@ -207,11 +201,11 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   const auto verified = testing::snowflk(scratch, "inspect --verify --json a");
   CHECK(verified.exit == 3);
   CHECK(verified.out.contains(R"("class":"rotten","rule":"read-back-differs")"));
-  CHECK(testing::snowflk(scratch, "restore a new --cluster-id 77").exit == 3);
+  CHECK(testing::snowflk(scratch, "restore a new" + new_id).exit == 3);
   CHECK(!std::filesystem::exists(scratch.path("new/meta.0")));
 
   const auto restore = [&](LocalNode& node, const std::string& backup) {
-    restore_as_77(scratch, cluster, node, backup);
+    restore_as(id, scratch, cluster, node, backup);
   };
   restore(nodes[0], "c");
   restore(nodes[1], "c");
@@ -246,11 +240,11 @@ TEST_CASE("nodes that are restored from different backups of equal length do not
   for (LocalNode& node : nodes) cluster.kill(node);
   for (LocalNode& node : nodes) {
     const std::string backup = node.id.value == 3 ? "b" : "a";
-    restore_as_77(scratch, cluster, node, backup + " --members 1,2,3");
+    restore_as(77, scratch, cluster, node, backup + " --members 1,2,3");
   }
   CHECK(tells(nodes[0], "waiting for member 3. All must be restored from the same backup"));
   cluster.kill(nodes[2]);
-  restore_as_77(scratch, cluster, nodes[2], "a --members 1,2,3");
+  restore_as(77, scratch, cluster, nodes[2], "a --members 1,2,3");
   CHECK(answers(nodes[2], {"GET", "key"}, "a"));
 }
 

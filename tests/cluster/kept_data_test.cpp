@@ -1,4 +1,4 @@
-// Data directories that earlier versions wrote are still served.
+// Data directories that earlier versions wrote are still served, and restored.
 //
 // tests/kept/make shows what is in those of disk format 0: several segments, restarts, and a log
 // from which a leader's entries were removed. tests/kept/make_format shows the others: snapshots,
@@ -10,6 +10,7 @@
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
+#include "tests/tools/command.hpp"
 
 namespace snowflk::real::test {
 namespace {
@@ -32,9 +33,10 @@ void unpack(const std::string& name, const TemporaryDirectory& into) {
 /// The three nodes of an archive in tests/kept, on free ports of the loopback.
 class ArchivedCluster {
  public:
-  explicit ArchivedCluster(const std::string& archive,
-                           const std::string& program_name = "snowflk") {
+  explicit ArchivedCluster(const std::string& archive, const std::string& program_name = "snowflk",
+                           bool is_restored = false) {
     unpack(archive, directory_);
+    if (is_restored) restore_from_first_node(program_name);
     const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
     const auto ports = free_ports(first, 6);
     REQUIRE(ports);
@@ -47,7 +49,8 @@ class ArchivedCluster {
     }
     for (int id = 1; id <= 3; ++id) {
       const std::string config = directory_.path() + "/" + std::to_string(id) + ".yml";
-      std::ofstream{config} << "cluster_id: 7\nnode_id: " << id << "\npeers:\n"
+      std::ofstream{config} << "cluster_id: " << (is_restored ? 8 : 7) << "\nnode_id: " << id
+                            << "\npeers:\n"
                             << peers << "data_dir: " << data(id) << "\nsegment_size: 64KiB\n"
                             << "batch_size: 16KiB\n";
       auto node =
@@ -77,13 +80,27 @@ class ArchivedCluster {
   }
 
  private:
+  void restore_from_first_node(const std::string& program_name) const {
+    const testing::Scratch scratch;
+    const auto run = [&](const std::string& arguments) {
+      const testing::Ran ran = testing::run_program(scratch, program(program_name), arguments);
+      INFO(ran.err);
+      REQUIRE(ran.exit == 0);
+    };
+    run("backup --allow-stale " + data(1) + " saved");
+    for (int id = 1; id <= 3; ++id) {
+      std::filesystem::remove_all(data(id));
+      run("restore saved " + data(id) + " --cluster-id 8 --node-id " + std::to_string(id));
+    }
+  }
+
   TemporaryDirectory directory_;
   std::vector<u16> clients_;
   std::vector<Process> nodes_;
 };
 
 TEST_CASE("disk format 0: three nodes start on kept directories, and each has every key") {
-  ArchivedCluster cluster{"data"};
+  ArchivedCluster cluster{"data", "snowflk", GENERATE(false, true)};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -103,7 +120,8 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
 }
 
 TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has every key") {
-  ArchivedCluster cluster{GENERATE("format1_store", "format2_store", "format3_store")};
+  ArchivedCluster cluster{GENERATE("format1_store", "format2_store", "format3_store"), "snowflk",
+                          GENERATE(false, true)};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -133,7 +151,8 @@ TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold
 }
 
 TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
-  ArchivedCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks"};
+  ArchivedCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks",
+                          GENERATE(false, true)};
   // Locking a held lock returns its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);

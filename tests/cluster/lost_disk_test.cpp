@@ -70,6 +70,7 @@ TEST_CASE("a follower on an older copy of its directory says so, and catches up 
   LocalNode& follower = cluster.follower();
   const std::string copy = follower.data + ".copy";
   cluster.kill(follower);
+  std::filesystem::remove(follower.data + "/SOCKET");
   std::filesystem::copy(follower.data, copy);
   cluster.start(follower);
   const LocalNode& leader = cluster.leader();

@@ -46,7 +46,7 @@ TEST_CASE("a single node refuses a log that has lost the write just before a cle
   CHECK(ask(server.node(), {"GET", "key"}).contains("MISCONF"));
 }
 
-TEST_CASE("a backup and a restored directory know where their logs end") {
+TEST_CASE("a backup and a restored directory notice that their last write is lost") {
   const testing::Scratch scratch;
   StandaloneNode server;
   server.start({"--bootstrap"});
@@ -57,8 +57,9 @@ TEST_CASE("a backup and a restored directory know where their logs end") {
   for (const std::string name : {"copy", "restored"}) {
     CHECK(testing::snowflk(scratch, "inspect --verify " + name).exit == 0);
     zero_log_tail(scratch.path(name));
-    check_reports_lost_tail(scratch, "inspect " + name);
   }
+  check_reports_lost_tail(scratch, "inspect copy");
+  CHECK(testing::snowflk(scratch, "inspect --verify restored").exit == 3);
   check_reports_lost_tail(scratch, "restore copy again" + owner);
 }
 

@@ -189,13 +189,13 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   REQUIRE(answers(cluster.node(3), {"SET", "k", "v"}, "OK"));
   REQUIRE(answers(cluster.node(3), {"GET", "k"}, "v"));
   for (const u32 id : {1U, 2U, 3U}) cluster.kill(id);
-  REQUIRE(cluster.run("backup n3 saved").exit == 0);
+  REQUIRE(cluster.run("backup n3 saved --allow-stale").exit == 0);
   CHECK(cluster.run("inspect saved --verify").exit == 0);
-  CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs a --cluster-id other than"));
+  CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs a --cluster-id from 8"));
   const testing::Ran three = cluster.run("restore saved three --cluster-id 8");
   CHECK(three.out.starts_with("cluster=8 node=3"));
   CHECK(three.out.ends_with(" members=1,2,3\n"));
-  CHECK(three.err.contains("raise each fencing token counter"));
+  CHECK(three.err.contains("take fencing tokens from SNOWFLK.WATCH"));
   CHECK(three.err.contains("In the restored cluster 1,2,3 are voters"));
   CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
             .out.ends_with(",\"members\":[2,3]}\n"));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <deque>
 #include <numeric>
 #include <thread>
 
@@ -10,6 +11,7 @@
 #include "real/node/running_nodes.hpp"
 #include "real/os/process.hpp"
 #include "tests/cluster/nodes.hpp"
+#include "tests/tools/command.hpp"
 
 namespace snowflk::real::test::inside {
 namespace {
@@ -232,6 +234,42 @@ TEST_CASE("nodes in a process, a server and a client work in one cluster") {
   for (auto& future : futures) totals.push_back(future.get());
   CHECK(is_each_once(totals, 1003));
   CHECK(one.read(Get{}).get() == 1003);
+}
+
+TEST_CASE("a node without a client port is backed up, and a restore repeats no context.index") {
+  const testing::Scratch scratch;
+  std::vector<NodeConfig> configs = local_cluster(3, scratch.path("cluster"));
+  const auto run = [&](const std::string& arguments) {
+    return testing::run_program(scratch, program("counter"), arguments).exit;
+  };
+  std::atomic<std::uint64_t> index = 0;
+  const Node<Counter>::Callbacks callbacks{
+      .on_applied = [&](const Node<Counter>::Entry& entry) { index = entry.context.index; }};
+  std::deque<Node<Counter>> nodes;
+  const auto start_all = [&] {
+    for (NodeConfig& config : configs) {
+      config.patience = kLong;
+      config.listen_clients.clear();
+      nodes.emplace_back(config, nodes.empty() ? callbacks : Node<Counter>::Callbacks{});
+    }
+  };
+  start_all();
+  CHECK(nodes[0].submit(Add{5}).get() == 5);
+  REQUIRE(run("backup cluster/node2 saved") == 0);
+  for (int count = 0; count < 20; ++count) nodes[0].submit(Add{1}).get();
+  const std::uint64_t last_old_index = nodes[0].status().applied_index;
+  nodes.clear();
+  for (NodeConfig& config : configs) {
+    std::filesystem::remove_all(config.data_dir);
+    config.cluster_id = 2;
+    REQUIRE(run("restore saved " + config.data_dir + " --cluster-id 2 --node-id " +
+                std::to_string(config.node_id)) == 0);
+  }
+  index = 0;
+  start_all();
+  CHECK(nodes[0].submit(Add{1}).get() == 6);
+  REQUIRE(soon([&] { return index != 0; }));
+  CHECK(index > last_old_index);
 }
 
 }  // namespace snowflk::real::test::inside

@@ -117,6 +117,7 @@ says 'NOPERM.* exit=1' run write merge
 soon '^v ' as read get k
 says raft_num_voters:3 as read info raft
 soon exit=0 run read status
+says exit=0 "$snowflk" backup data2 backup  # It needs neither a login nor a certificate.
 
 echo "== Libraries"
 soon "^b'v'" $python -c "import redis

@@ -1,7 +1,4 @@
 // `snowflk backup` copies a node's data; `snowflk restore` creates a new cluster from the copy.
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include <algorithm>
 #include <memory>
 #include <string>
@@ -12,6 +9,9 @@
 
 #include "core/bitcask/format/directory_ids.hpp"
 #include "real/admin/directory_copy.hpp"
+#include "real/admin/freshness.hpp"
+#include "real/admin/restore_epoch.hpp"
+#include "real/disk/directory.hpp"
 #include "real/os/text.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/data/messages.hpp"
@@ -24,6 +24,8 @@ struct CopyArguments {
   std::string to;
   bool json = false;
   bool is_restore = false;
+  bool allows_stale = false;
+  bool allows_diverged = false;
   u64 cluster = 0;  // `cluster`, `node` and `members` default to those of the backup
   u32 node = 0;
   std::vector<u32> members;
@@ -59,42 +61,53 @@ std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArgu
                     restore_target.identity.node.value, join_ids(restore_target.members))};
   }
   // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
-  const bool membership_has_changed = members_have_changed(source);
-  if ((restore_target.members.size() > 1 || membership_has_changed) &&
-      restore_target.identity.cluster == source_manifest.identity.cluster) {
+  const bool may_keep_id = restore_target.members.size() == 1 && !members_have_changed(source);
+  const u64 old_id = source_manifest.identity.cluster.value;
+  const u64 new_id = restore_target.identity.cluster.value;
+  if (new_id == old_id ? !may_keep_id : new_id - old_id > real::kClusterIdStepMax) {
     return std::unexpected{fmt::format(
-        "a restored cluster needs a --cluster-id other than {}, so that old members cannot join it",
-        source_manifest.identity.cluster.value)};
+        "a restored cluster needs a --cluster-id from {} to {}, above that of any earlier restore, "
+        "so that old members cannot join it and old tokens do not repeat",
+        old_id + 1, old_id + real::kClusterIdStepMax)};
   }
   return restore_target;
 }
 
-bool is_in_use(const std::string& directory) {
-  const real::Fd lock{::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC)};
-  return lock.open() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0;
-}
-
-/// A data directory does not reveal whether its node lags behind the cluster. Warns unless the node
-/// may be the leader, meaning that it is running and voted for itself.
-void warn_if_possibly_stale(const real::CopySource& source, LogIndex last) {
-  const NodeId node = source.meta.identity.node;
-  if (source.members() == std::vector{node}) return;
-  const bool is_running = is_in_use(source.directory.path());
-  if (is_running && source.meta.vote == node) return;
-  print_error(fmt::format(
-      "warning: node {} {}, so it may be behind. The backup ends at entry {}, and lacks later "
-      "writes: compare that with raft_commit_index of the leader, or back up the leader",
-      node.value, is_running ? "is a follower" : "is not running", last.value));
+/// Opens the directory to copy, unless its data may be wrong or out of date.
+real::AdminResult<real::CopySource> open_source(const Target& target,
+                                                const CopyArguments& arguments) {
+  const std::string& path = arguments.from;
+  auto source = real::CopySource::open(path, target.user_type());
+  const bool needs_confirmation = source && !arguments.allows_stale &&
+                                  !real::has_marker(path, real::kBackupMarkerFile) &&
+                                  !real::is_only_member(*source);
+  const auto is_untrusted = [&] {
+    return source && source->may_have_diverged() && !arguments.allows_diverged;
+  };
+  if (needs_confirmation && !is_untrusted()) {
+    source = std::unexpected{real::AdminError{}};  // Closes its files, which will be out of date.
+    const auto index = real::wait_until_current(path);
+    if (!index) return std::unexpected{index.error()};
+    source = real::CopySource::open(path, target.user_type());
+    if (source) source->required_index = *index;
+  }
+  if (!is_untrusted()) return source;
+  return real::admin_error(
+      real::AdminError::corruption,
+      path +
+          " may hold wrong data: its state differed from that of other members. Use another "
+          "member's data, or accept this state with --allow-diverged");
 }
 
 Exit run(const Target& target, const CopyArguments& arguments) {
-  auto source = real::CopySource::open(arguments.from, target.user_type());
+  auto source = open_source(target, arguments);
   if (!source) return fail_with(source.error());
   std::optional<real::RestoreTarget> restore_target;
   if (arguments.is_restore) {
     const auto requested_target = restore_target_of(arguments, *source);
     if (!requested_target) return fail_with(requested_target.error());
     restore_target = *requested_target;
+    restore_target->type = target.service;
   }
   const auto copy_stats = copy_directory(*source, arguments.to, restore_target);
   if (!copy_stats) return fail_with(copy_stats.error());
@@ -103,15 +116,14 @@ Exit run(const Target& target, const CopyArguments& arguments) {
         "{}: number of values marked as damaged: {}; the inspect command lists their keys",
         arguments.to, copy_stats->corrupt_values));
   }
-  if (!restore_target) warn_if_possibly_stale(*source, copy_stats->last_index);
   warn_if_diverged(source->ids);
   const bitcask::Identity copy_identity =
       restore_target ? restore_target->identity : source->meta.identity;
   std::string members;
   if (restore_target) {
     print_error(
-        "the restore has reset all counters to their values in the backup. Before clients connect, "
-        "raise each fencing token counter above every token ever issued, for example with INCRBY");
+        "counters in keys have their values from the backup, so take fencing tokens from "
+        "SNOWFLK.WATCH. If you restore this data again, choose a higher --cluster-id");
     const std::string numbers = join_ids(restore_target->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
@@ -133,6 +145,10 @@ Exit run(const Target& target, const CopyArguments& arguments) {
 void add_common_copy_options(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,
                              Action& action, const std::string& footer) {
   command.add_option("TO", arguments->to, "A new or empty directory")->required();
+  command.add_flag("--allow-stale", arguments->allows_stale,
+                   "Copy a member's directory even if it may lack acknowledged writes");
+  command.add_flag("--allow-diverged", arguments->allows_diverged,
+                   "Copy the data even if its state differed from that of other members");
   command.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   command.footer(footer);
   set_action(command, action, arguments, run);
@@ -147,7 +163,7 @@ void add_backup(CLI::App& root, Action& action) {
   command.add_option("DIRECTORY", arguments->from, "A node's data directory")->required();
   add_common_copy_options(
       command, arguments, action,
-      "A backup of the leader has every write that was acknowledged before it began.");
+      "The backup has every write that was acknowledged before it began, or the command fails.");
 }
 
 void add_restore(CLI::App& root, Action& action) {
@@ -157,8 +173,10 @@ void add_restore(CLI::App& root, Action& action) {
   const CLI::Range id_range{1U, UINT32_MAX};
   command.add_option("BACKUP", arguments->from, "A directory written by the backup command")
       ->required();
-  command.add_option("--cluster-id", arguments->cluster, "The id of the new cluster")
-      ->check(CLI::Range{i64{1}, i64{INT64_MAX}});
+  command
+      .add_option("--cluster-id", arguments->cluster,
+                  "The id of the new cluster; higher for each restore")
+      ->check(CLI::Range{u64{1}, u64{UINT64_MAX}});
   command.add_option("--node-id", arguments->node, "The id of the node [as in the backup]")
       ->check(id_range);
   command
