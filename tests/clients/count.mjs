@@ -4,26 +4,24 @@ import assert from "node:assert";
 const first = await lock(`${process.argv[2]}:lock`, "one", 50);
 assert((await lock(`${process.argv[2]}:lock`, "other", 50)) > first);
 assert.equal(await retry("DELIFEQ", `${process.argv[2]}:lock`, "one"), 0);
+// As after a lost reply, the lock is already ours. Waiting for it would outlast the test.
+await retry("SET", `${process.argv[2]}:own`, "one", "EX", 3600);
+assert((await lock(`${process.argv[2]}:own`, "one", 50)) > first);
 
-// The watched key always changes, so no EXEC may commit. Most failovers come before an EXEC.
-async function transact(key) {
-  const own = await forWatch();
-  try {
-    await own.watch(key);
+// After the first update, the watched key always changes, so no other may commit. Most failovers
+// come before a transaction is sent.
+(async () => {
+  const key = `${process.argv[2]}:watched`;
+  const own = await retry("SNOWFLK.SESSION", "OPEN");
+  const interfere = async () => {
     await retry("INCR", key);
     await new Promise((wake) => setTimeout(wake, 400));
-    return await own.multi().set(key, 0).exec();
-  } finally {
-    await own.disconnect();
-  }
-}
-(async () => {
-  for (;;) {
-    const reply = await transact(`${process.argv[2]}:watched`).catch((error) =>
-      /watched keys/.test(error.message) ? null : new Promise((wake) => setTimeout(wake, 100)),
-    );
-    assert(!reply, "a transaction has lost its WATCH");
-    if (reply === null) console.log("aborted");
+    return 0;
+  };
+  assert(await update(key, () => 0, own, 1));
+  for (let sequence = 2; ; sequence++) {
+    assert(!(await update(key, interfere, own, sequence)), "a transaction has lost its WATCH");
+    console.log("aborted");
   }
 })();
 

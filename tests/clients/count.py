@@ -4,6 +4,9 @@ import itertools, os, sys, threading
 first = lock(sys.argv[1] + ":lock", "one", 50)
 assert lock(sys.argv[1] + ":lock", "other", 50) > first
 assert retry("DELIFEQ", sys.argv[1] + ":lock", "one") == 0
+# As after a lost reply, the lock is already ours. Waiting for it would outlast the test.
+retry("SET", sys.argv[1] + ":own", "one", "EX", 3600)
+assert lock(sys.argv[1] + ":own", "one", 50) > first
 
 plain_send = send
 

@@ -63,7 +63,7 @@ for name in "${libraries[@]}"; do
   else
     set -- js mjs 'const password = "sesame";' node
   fi
-  { echo "$3"; code "$1" "$name" 'Retry safely' 'Take a lock'; } |
+  { echo "$3"; code "$1" "$name" 'Retry safely' 'Watch keys' 'Take a lock'; } |
     cat - "$here/count.$2" >"$name.$2"
   : >"$name.out"
   "$4" "$name.$2" "$name" >>"$name.out" 2>"$name.log" &
