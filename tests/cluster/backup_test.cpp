@@ -25,7 +25,7 @@ bool is_owner_only(const std::filesystem::path& path) {
 
 TEST_CASE("a backup waits for the writes that its node has missed") {
   const testing::Scratch scratch;
-  TestCluster cluster{{"segment_size: 1MiB"}};
+  TestCluster cluster{{"segment_size: 4MiB"}};
   LocalNode& paused = GENERATE(true, false) ? cluster.leader() : cluster.follower();
   REQUIRE(answers(paused, {"SET", "key", "old"}, "OK"));
   paused.process->signal(SIGSTOP);
@@ -94,7 +94,7 @@ TEST_CASE("an embedded store is backed up while it is open, and restored under i
 
 TEST_CASE("backups, restored directories and the node's socket are private") {
   const testing::Scratch scratch;
-  TestCluster cluster{{"segment_size: 1MiB"}, "counter"};
+  TestCluster cluster{{"segment_size: 4MiB"}, "counter"};
   const LocalNode& source = cluster.follower();
   const std::string id = std::to_string(configured_cluster_id(source) + 1);
   const auto run = [&](const std::string& arguments) {

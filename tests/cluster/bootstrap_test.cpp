@@ -55,7 +55,7 @@ TEST_CASE("a second cluster stops when it meets the first, even if it has grown 
   CHECK(std::filesystem::exists(cluster.node(1).data + "/REFUSED"));
   for (const u32 original : {2U, 3U}) {
     CHECK(answers(cluster.node(original), {"SET", "first", "still"}, "OK"));
-    CHECK(ask(cluster.node(original), {"EXISTS", "k"}) == "0");
+    CHECK(answers(cluster.node(original), {"TYPE", "k"}, "none"));
   }
 }
 

@@ -51,16 +51,15 @@ TEST_CASE("a backup and a restored directory notice that their last write is los
   StandaloneNode server;
   server.start({"--bootstrap"});
   REQUIRE(answers(server.node(), {"SET", "key", kLastValue}, "OK"));
-  const std::string owner = " --cluster-id 77 --node-id 1";
   REQUIRE(testing::snowflk(scratch, "backup " + server.node().data + " copy").exit == 0);
-  REQUIRE(testing::snowflk(scratch, "restore copy restored" + owner).exit == 0);
+  REQUIRE(testing::snowflk(scratch, "restore copy restored").exit == 0);
   for (const std::string name : {"copy", "restored"}) {
     CHECK(testing::snowflk(scratch, "inspect --verify " + name).exit == 0);
     zero_log_tail(scratch.path(name));
   }
   check_reports_lost_tail(scratch, "inspect copy");
   CHECK(testing::snowflk(scratch, "inspect --verify restored").exit == 3);
-  check_reports_lost_tail(scratch, "restore copy again" + owner);
+  check_reports_lost_tail(scratch, "restore copy again");
 }
 
 TEST_CASE("a node that lost its log tail forms no majority with a lagging node") {

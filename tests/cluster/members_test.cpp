@@ -266,7 +266,7 @@ TEST_CASE("a joining node that restarts while its target is down asks again") {
                       [&] { return testing::read_whole_file(cluster.node(2).log).contains(text); });
   };
   REQUIRE(logs("will retry"));
-  cluster.found();
+  cluster.restart_first();
   if (loses_number) {
     CHECK(logs("snowflk: another node is running with id 2"));
   } else {
