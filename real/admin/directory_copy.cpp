@@ -120,6 +120,7 @@ class Copier {
     const std::string type = read_type(source_.directory.path());
     const auto type_written = type.empty() ? Result<void>{} : write_type(destination_, type);
     if (!type_written) fail(type_written.error().text);
+    copy_protection();
     perform(bitcask::SyncDirectory{});
     find_log_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
@@ -158,6 +159,19 @@ class Copier {
     perform(bitcask::Create{.file = file, .size = bytes.size()});
     perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
     perform(bitcask::Sync{.file = file});
+  }
+
+  /// The restored cluster then refuses to start with less protection than its source had.
+  void copy_protection() {
+    const std::string name = "/PROTECTION";
+    std::error_code error;
+    std::filesystem::copy_file(source_.directory.path() + name, destination_.path() + name, error);
+    if (error == std::errc::no_such_file_or_directory) return;
+    if (error) return fail(system_failure("copy " + name.substr(1), error.value()).text);
+    const Fd file{::open((destination_.path() + name).c_str(), O_RDONLY | O_CLOEXEC)};
+    if (!file.open() || ::fchmod(file.get(), kFileMode) != 0 || ::fsync(file.get()) != 0) {
+      fail(system_failure("sync " + name.substr(1)).text);
+    }
   }
 
   std::optional<bitcask::SegmentHeader> header_of(bitcask::FileId file) {

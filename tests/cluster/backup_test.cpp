@@ -92,6 +92,16 @@ TEST_CASE("an embedded store is backed up while it is open, and restored under i
   CHECK(Bitcask{scratch.path("restored")}.get("first") == "start");
 }
 
+TEST_CASE("a restored directory remembers how its source was protected") {
+  const testing::Scratch scratch;
+  Bitcask{scratch.path("store")}.sync();
+  scratch.file("store/PROTECTION", "tls_peers:on\n");
+  REQUIRE(testing::snowflk(scratch, "backup store copy").exit == 0);
+  REQUIRE(testing::snowflk(scratch, "restore copy restored").exit == 0);
+  CHECK(testing::read_whole_file(scratch.path("restored/PROTECTION")) == "tls_peers:on\n");
+  CHECK(is_owner_only(scratch.path("restored/PROTECTION")));
+}
+
 TEST_CASE("backups, restored directories and the node's socket are private") {
   const testing::Scratch scratch;
   TestCluster cluster{{"segment_size: 4MiB"}, "counter"};
