@@ -8,6 +8,7 @@
 #include "core/base/assert.hpp"
 #include "core/kv/damage.hpp"
 #include "core/kv/ops.hpp"
+#include "core/machine/index_epoch.hpp"
 
 namespace snowflk::kv {
 namespace {
@@ -130,6 +131,10 @@ WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
     const Bytes key = part.first().key;
     const WatchToken token = WatchToken::of(part.operand());
     if (token.index > applied) return WatchTable::Changed::yes;  // not issued by this cluster
+    // The token may have seen writes that a restore has undone.
+    if (machine::epoch_of(token.index) < machine::epoch_of(applied)) {
+      return WatchTable::Changed::yes;
+    }
     if (token.existed && !state.has(key)) return WatchTable::Changed::yes;
     combined_result = std::max(combined_result, watches.since(token.index, key));
   }

@@ -18,6 +18,7 @@
 //
 //   call    = a machine's command with 128 added to its first byte | session u64 | sequence u64
 //   session = 2^16 x the index of the entry that opens it + the lowest 16 bits of that entry's time
+//           | 2^52 + 51 bits of a hash of both     if that index is at least 2^40
 #pragma once
 
 #include <optional>

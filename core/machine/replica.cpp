@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
+#include "core/machine/read_barrier.hpp"
 #include "core/wire/limits.hpp"
 
 namespace snowflk::machine {
@@ -42,6 +43,7 @@ void restore_value(const RestoredValue& restored, Change& change) {
 }  // namespace
 
 CommandInfo Replica::classify(Bytes command, u16 version) const {
+  if (is_read_barrier(command)) return {.access = Access::read};
   if (version >= kNodeCommandsMinVersion) {
     if (const auto node_request = decode_node_command(command)) {
       return {

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/hash.hpp"
+#include "core/machine/index_epoch.hpp"
 #include "core/trace/codec.hpp"
 
 namespace snowflk::machine {
 namespace {
 
-/// A session id combines its entry's index with this many timestamp bits. Indexes are reused after
-/// a restore from backup, and the extra bits make a collision with an old client's id unlikely.
+/// In the first epoch, a session id combines its entry's index with this many timestamp bits.
 constexpr u64 kSessionIdTimestampBits = 16;
 /// A session's reply buffer is reused only up to this capacity.
 constexpr std::size_t kReusedBufferBytesMax = 256;
@@ -23,6 +24,14 @@ struct SavedSession {
   Bytes reply;
   SNOWFLK_FIELDS(SavedSession, id, sequence, used_in, used_at, reply);
 };
+
+/// After the first epoch, the index is too long to add the timestamp and stay below 2^53, so the id
+/// is a hash of both. The timestamp separates clusters that were restored into the same epoch.
+u64 session_id_of(LogIndex index, WallTime time) {
+  const auto ms = static_cast<u64>(time.value);
+  if (epoch_of(index) != 0) return u64{1} << 52 | mix64(index.value ^ mix64(ms)) >> 13;
+  return index.value << kSessionIdTimestampBits | (ms & ((1U << kSessionIdTimestampBits) - 1));
+}
 
 }  // namespace
 
@@ -48,9 +57,10 @@ u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
   // Expire under the old limits first, so that a longer idle timeout cannot revive a session.
   drop_if([&](const Session& session) { return has_expired(session, time); });
   bounds_ = bounds;
-  const u64 id = index.value << kSessionIdTimestampBits |
-                 (static_cast<u64>(time.value) & ((1U << kSessionIdTimestampBits) - 1));
-  sessions_.push_back({.id = id, .used_in = index, .used_at = time});
+  u64 id = session_id_of(index, time);
+  while (index_of(id) != sessions_.size()) id += 1;
+  sessions_.insert(std::ranges::lower_bound(sessions_, id, {}, &Session::id),
+                   {.id = id, .used_in = index, .used_at = time});
   evict_over_limits();
   return id;
 }

@@ -1,6 +1,7 @@
 // Validates incoming peer frames and dispatches each message to the responsible component.
 #include "core/base/assert.hpp"
 #include "core/node/api/advice.hpp"
+#include "core/node/membership/second_history.hpp"
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
@@ -58,8 +59,10 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
     // Initial members that lost their disks may have bootstrapped a second cluster while members
     // added later keep running. The two logs would then hold different entries with the same index
     // and term, which Raft cannot detect.
+    const DirectoryTable& table = membership_.directories().table();
     if (peer_message.table.has_membership_changed() &&
-        !membership_.directories().table().has_membership_changed()) {
+        (!table.has_membership_changed() ||
+         are_from_different_histories(table, peer_message.table))) {
       return halt(context, HaltKind::refused,
                   "the cluster of member " + std::to_string(peer_message.from.value) +
                       " expects a different data directory for this node, and has changed its "

@@ -15,6 +15,7 @@
 #include "real/admin/restore_epoch.hpp"
 #include "real/admin/snapshot_report.hpp"
 #include "real/disk/file_table.hpp"
+#include "real/disk/small_file.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 
@@ -163,14 +164,11 @@ class Copier {
 
   /// The restored cluster then refuses to start with less protection than its source had.
   void copy_protection() {
-    const std::string name = "/PROTECTION";
-    std::error_code error;
-    std::filesystem::copy_file(source_.directory.path() + name, destination_.path() + name, error);
-    if (error == std::errc::no_such_file_or_directory) return;
-    if (error) return fail(system_failure("copy " + name.substr(1), error.value()).text);
-    const Fd file{::open((destination_.path() + name).c_str(), O_RDONLY | O_CLOEXEC)};
-    if (!file.open() || ::fchmod(file.get(), kFileMode) != 0 || ::fsync(file.get()) != 0) {
-      fail(system_failure("sync " + name.substr(1)).text);
+    const auto text = read_small_file_if_exists(source_.directory.path() + "/" + kProtectionFile);
+    if (!text) return fail(text.error().text);
+    if (text->empty()) return;
+    if (auto copied = replace_small_file(destination_, kProtectionFile, *text); !copied) {
+      fail(copied.error().text);
     }
   }
 

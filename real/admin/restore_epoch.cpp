@@ -52,7 +52,8 @@ AdminResult<std::vector<std::byte>> renumbered_snapshot_state(DataDirectory& dir
   state->directories = {};
   std::vector<std::byte> renumbered;
   trace::encode(*state, renumbered);
-  node::append_extension(nullptr, {}, {}, extension->expiries, renumbered);
+  node::append_extension(nullptr, {}, {}, extension->expiries, extension->clock_lead_ms,
+                         renumbered);
   return renumbered;
 }
 

@@ -17,6 +17,8 @@ namespace snowflk::real {
 inline constexpr const char* kBackupMarkerFile = "BACKUP";
 /// An empty file that marks a directory as that of a second cluster with the same id.
 inline constexpr const char* kRefusedMarkerFile = "REFUSED";
+/// The security settings with which the node last ran. Copies of the directory keep them.
+inline constexpr const char* kProtectionFile = "PROTECTION";
 /// The socket of a running node (real/server/backup_socket.hpp).
 inline constexpr const char* kBackupSocketFile = "SOCKET";
 

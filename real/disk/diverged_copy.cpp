@@ -33,7 +33,9 @@ Result<void> copy_files(const Directory& directory, std::span<const bitcask::Fou
       fs::copy_file(source / name, target / name);
     }
   }
-  if (fs::exists(source / kTypeFile)) fs::copy_file(source / kTypeFile, target / kTypeFile);
+  for (const char* name : {kTypeFile, kProtectionFile}) {
+    if (fs::exists(source / name)) fs::copy_file(source / name, target / name);
+  }
   const std::ofstream marker{target / kBackupMarkerFile};
   for (const fs::directory_entry& entry : fs::directory_iterator{target}) {
     if (auto synced = sync_path(entry.path()); !synced) return synced;

@@ -13,7 +13,16 @@ namespace snowflk::real {
 
 /// The component that a descriptor belongs to. Token numbers are never reused within a source, so a
 /// stale event for a closed connection cannot be taken for a new one's.
-enum class Source : u8 { control, disk, peer_listener, client_listener, names, peer, client };
+enum class Source : u8 {
+  control,
+  disk,
+  peer_listener,
+  client_listener,
+  names,
+  peer,
+  client,
+  backup
+};
 
 struct Token {
   Source source = Source::control;

@@ -11,7 +11,6 @@
 namespace snowflk::real {
 namespace {
 
-constexpr const char* kProtectionFile = "PROTECTION";
 constexpr std::array<std::string_view, 3> kProtectionFields{"anonymous", "tls_clients",
                                                             "tls_peers"};
 

@@ -148,12 +148,6 @@ void Server::boot() {
   now_ = real::now();
   const BootFiles found = std::exchange(boot_files_, {});
   if (!found.warning.empty()) log(LogLevel::error, "{}", found.warning);
-  if (config_.options.bootstrap && !found.files.empty()) {
-    log(LogLevel::warn,
-        "{} holds a log already, so --bootstrap has no effect. Leave it out of scripts that start "
-        "nodes: without it, a node whose disk is lost exits with an error",
-        config_.data_dir);
-  }
   if (bootstraps_single_node(config_.options)) pause_clients(kBootstrapClientPauseMax);
   step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
   finish_iteration();
@@ -179,6 +173,7 @@ void Server::open_links_after_recovery() {
     log(LogLevel::warn, "allow_weaker is on. Turn it off again, or a mistake can open the cluster");
   }
   links_->open();
+  backup_socket_.emplace(*directory_, poller_).listen();
   if (environment_.on_loaded) environment_.on_loaded();
   if (bootstraps_single_node(config_.options)) pause_clients(kSoleInitialMemberRedialInterval * 4);
 }
@@ -321,6 +316,7 @@ void Server::dispatch(const PollEvent& ready) {
     case Source::peer_listener: return links_->on_listener_ready(now_.monotonic);
     case Source::client_listener: return clients_->on_listener_ready(now_.monotonic);
     case Source::names: return links_->on_resolved(now_.monotonic);
+    case Source::backup: return backup_socket_->on_listener_ready(*this);
     case Source::peer: return links_->on_ready(ready, now_.monotonic);
     case Source::client: return clients_->on_ready(ready, now_.monotonic);
   }
@@ -386,6 +382,7 @@ void Server::step(const node::Input& input) {
   links_->set_type_version(type_file_updater_.version());
   keep_copy_if_outvoted();
   node::perform(effects_, *driver_);
+  if (backup_socket_) backup_socket_->after_step(effects_, node_.applied_index());
   if (environment_.in_process_client != nullptr) {
     environment_.in_process_client->after_step(node_, effects_);
   }

@@ -21,6 +21,7 @@
 #include "real/disk/type_file.hpp"
 #include "real/net/poller.hpp"
 #include "real/os/log_rate_limiter.hpp"
+#include "real/server/backup_socket.hpp"
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
 #include "real/server/in_process_client.hpp"
@@ -116,6 +117,7 @@ class Server final : private NodeInputSink, public StatusSource {
   MemberAddressBook address_book_{config_};
   JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
+  std::optional<BackupSocket> backup_socket_;
   BootFiles boot_files_;  // cleared once passed to the node
   ServerEnvironment environment_;
   std::unique_ptr<FileDisk> disk_;  // destroyed before node_, whose buffers its threads read

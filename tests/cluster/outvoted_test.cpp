@@ -42,7 +42,8 @@ TEST_CASE("an outvoted node keeps its files as a backup before it is rebuilt") {
   }
   REQUIRE(copies.size() == 1);
   const std::string restore = program() + " restore " + copies[0] + " " + directory.path() +
-                              "/restored --cluster-id 99 --node-id 1 --members 1 >/dev/null";
+                              "/restored --node-id 1 --members 1 --allow-diverged --cluster-id " +
+                              std::to_string(configs[0].cluster_id + 1);
   CHECK(std::system(restore.c_str()) == 0);
 }
 

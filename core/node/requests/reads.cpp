@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/assert.hpp"
+#include "core/machine/read_barrier.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk::node {
@@ -185,6 +186,10 @@ bool Reads::answer(Bytes command, const machine::Replica& replica, ValueLoader& 
                    StepBudget& budget) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
+  if (machine::is_read_barrier(command)) {
+    reply.ok();
+    return true;
+  }
   u64 work = 0;
   const machine::ApplyStatus status =
       replica.read(command, value_loader.loaded_values(), reply, ++attempts_, &work);

@@ -50,8 +50,8 @@ ExitCodeTable backup_exit_codes() {
       {Exit::pass, "the data are copied and verified"},
       {Exit::usage,
        "the command line is wrong, the source is not a node's data, or the target is not empty"},
-      {Exit::environment, "a file could not be read or written"},
-      {Exit::safety, "data are damaged or missing"}};
+      {Exit::environment, "a file could not be read or written, or the source may be stale"},
+      {Exit::safety, "data are damaged or missing, or may have diverged"}};
 }
 
 std::vector<CommandHelp> general_command_help() {
