@@ -94,6 +94,12 @@ std::expected<Bytes, bitcask::DiskError> DataDirectory::read(bitcask::FileId fil
   return std::unexpected{bitcask::DiskError::io};
 }
 
+std::vector<bitcask::FoundFile> DataDirectory::files() const {
+  std::vector<bitcask::FoundFile> found;
+  for (const auto& [file, open_file] : files_) found.push_back({file, open_file.size});
+  return found;
+}
+
 bitcask::MetaChoice DataDirectory::meta() {
   bitcask::MetaSlots slots;
   for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
@@ -125,12 +131,10 @@ bitcask::Recovery DataDirectory::recover() {
   options.cluster = identity.cluster;
   options.node = identity.node;
   options.directory = id();
-  std::vector<bitcask::FoundFile> found;
-  for (const auto& [file, open_file] : files_) found.push_back({file, open_file.size});
   bitcask::DiskRequests requests;
   std::vector<bitcask::Event> events;
   bitcask::Recovery recovery;
-  recovery.start(options, found, {requests, events});
+  recovery.start(options, files(), {requests, events});
   while (!requests.reads().empty()) {
     const bitcask::DiskRead next = requests.reads().front();  // Recovery issues one read at a time.
     requests.clear();

@@ -58,6 +58,7 @@ class DataDirectory {
   /// must not be reported as corruption.
   [[nodiscard]] const std::optional<AdminError>& failure() const { return failure_; }
 
+  [[nodiscard]] std::vector<bitcask::FoundFile> files() const;
   bitcask::MetaChoice meta();
   /// Reads the members' directory ids. Returns nullopt if neither copy is intact.
   std::optional<bitcask::DirectoryIds> ids();

@@ -10,6 +10,7 @@
 #include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/format/merged_file.hpp"
+#include "core/bitcask/format/pending.hpp"
 #include "core/kv/service.hpp"
 #include "real/admin/log_replay.hpp"
 #include "real/admin/restore_epoch.hpp"
@@ -51,6 +52,13 @@ std::expected<CopySource, std::string> read_copy_source(DataDirectory& directory
   const u64 id = directory.id();
   const auto log_end_bytes = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
   const bitcask::LogEndSlots log_end = bitcask::decode_log_end(log_end_bytes.value_or(Bytes{}), id);
+  // PENDING too: an embedded store reuses it once its entries are in the log.
+  std::vector<std::byte> pending;
+  if (const auto found = bitcask::newest_pending_file(directory.files())) {
+    const auto bytes = directory.read(found->file, 0, bitcask::kPendingBytesMax);
+    if (!bytes) return std::unexpected{file_name(found->file)};
+    pending.assign(bytes->begin(), bytes->end());
+  }
   const bitcask::MetaChoice choice = directory.meta();
   if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
   auto manifest = directory.manifest(choice.meta);
@@ -62,8 +70,8 @@ std::expected<CopySource, std::string> read_copy_source(DataDirectory& directory
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};
   }
   auto ids = directory.ids();
-  return CopySource{std::move(directory), choice.meta, std::move(*manifest), std::move(ids),
-                    log_end};
+  return CopySource{std::move(directory), choice.meta, std::move(*manifest),
+                    std::move(ids),       log_end,     std::move(pending)};
 }
 
 /// Distinguishes logs of equal length. Hashes the last entry, whose timestamp is unique to its
@@ -125,6 +133,7 @@ class Copier {
     perform(bitcask::SyncDirectory{});
     find_log_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
+    if (!source_.pending.empty()) write_file({bitcask::FileKind::pending, 0}, source_.pending);
     write_source_metadata();
     write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
     verify(may_mark_corrupt());

@@ -28,7 +28,8 @@ struct CopySource {
   /// Present in a backup only after a membership change or a divergence.
   std::optional<bitcask::DirectoryIds> ids;
   bitcask::LogEndSlots log_end;
-  LogIndex required_index{};  // The copy fails if its log ends before this entry.
+  std::vector<std::byte> pending;  // the PENDING file of an embedded store, if there is one
+  LogIndex required_index{};       // The copy fails if its log ends before this entry.
 
   /// The members as of the last applied membership change, in ascending order.
   [[nodiscard]] std::vector<NodeId> members() const;

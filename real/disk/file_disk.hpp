@@ -2,8 +2,8 @@
 //
 // One thread executes the operations of all lanes (the core's FIFO queues of disk operations).
 // Reads are served inline from the page cache if possible, and otherwise by a second thread. A
-// third thread syncs LOG_END: that happens every second and after every burst of writes, and must
-// not delay the next batch.
+// third thread syncs LOG_END: that happens every few batches and after every burst of writes, and
+// must not delay the next batch.
 //
 // The event loop submits operations, is woken through `ready_fd()`, and collects the results. The
 // bytes of a Write are not copied: the core keeps them alive until their DiskDone.

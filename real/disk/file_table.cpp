@@ -170,6 +170,9 @@ std::optional<Failure> FileTable::perform(const bitcask::DiskAction& action) {
       action);
   if (succeeded) return std::nullopt;
   const int error = errno;
+  if (const auto* failed = std::get_if<bitcask::Write>(&action)) {
+    files_with_failed_write_.insert(failed->file);
+  }
   return system_failure(describe_action(directory_.path(), action), error);
 }
 
@@ -185,15 +188,17 @@ FileTable::OpenFile* FileTable::get_or_open(bitcask::FileId file, int flags) {
     if (open_files_.size() >= open_files_max_) evict_one();
     const std::string name = bitcask::file_name(file);
     const auto try_to_open = [&] {
-      return ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode);
+      const StandardFdGuard guard;
+      return Fd{
+          ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode)};
     };
-    int fd = try_to_open();
-    for (; fd < 0; fd = try_to_open()) {
+    Fd fd = try_to_open();
+    for (; !fd.open(); fd = try_to_open()) {
       if (errno == EINTR) continue;
       if ((errno != EMFILE && errno != ENFILE) || open_files_.empty()) return nullptr;
       evict_one();
     }
-    cached = open_files_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(fd)}).first;
+    cached = open_files_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(std::move(fd))}).first;
   }
   cached->second.last_access = ++access_counter_;
   return &cached->second;
@@ -229,6 +234,7 @@ std::optional<FileTable> FileTable::share_open_file(bitcask::FileId file) {
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
+  files_with_failed_write_.erase(create.file);
   // The reserve (ballast) file is emptied to record that the disk is full, so keep the file if
   // refilling it fails.
   const bool is_refilling_reserve =
@@ -276,9 +282,13 @@ bool FileTable::sync(const bitcask::Sync& sync) {
   OpenFile* const file = get_or_open(sync.file);
   if (file == nullptr || ::fdatasync(file->fd->get()) != 0) return false;
   file->unsynced = false;
-  if (!is_unlinked(file->fd->get())) return true;
-  errno = ENOENT;
-  return false;
+  if (is_unlinked(file->fd->get())) {
+    errno = ENOENT;
+    return false;
+  }
+  // The core also writes that file in the ordinary way, and so hears of a lasting failure.
+  if (sync.receipt && !files_with_failed_write_.contains(sync.file)) write(*sync.receipt);
+  return true;
 }
 
 bool FileTable::rename(const bitcask::Rename& rename) {
@@ -290,6 +300,7 @@ bool FileTable::rename(const bitcask::Rename& rename) {
 
 bool FileTable::unlink(const bitcask::Unlink& unlink) {
   forget(unlink);
+  files_with_failed_write_.erase(unlink.file);
   const std::string name = bitcask::file_name(unlink.file);
   return ::unlinkat(directory_.fd(), name.c_str(), 0) == 0 || errno == ENOENT;
 }

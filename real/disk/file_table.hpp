@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "core/bitcask/io/disk.hpp"
@@ -85,6 +86,7 @@ class FileTable {
   std::size_t open_files_max_;
   u64 access_counter_ = 0;
   std::map<bitcask::FileId, OpenFile> open_files_;
+  std::set<bitcask::FileId> files_with_failed_write_;  // A sync of these gets no receipt.
 };
 
 }  // namespace snowflk::real

@@ -17,6 +17,7 @@ namespace snowflk::real {
 inline Result<void> replace_small_file(const Directory& directory, const std::string& name,
                                        std::string_view text) {
   const std::string temp_name = name + ".new";
+  const StandardFdGuard guard;
   const Fd fd{::openat(directory.fd(), temp_name.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                        kFileMode)};
   if (fd.open() &&

@@ -10,7 +10,7 @@
 #include "real/disk/type_file.hpp"
 #include "real/embedded/inline_driver.hpp"
 #include "real/embedded/store_error.hpp"
-#include "real/embedded/write_buffer.hpp"
+#include "real/embedded/write_path.hpp"
 #include "real/os/clock.hpp"
 #include "snowflk/bitcask.hpp"
 
@@ -20,12 +20,6 @@ namespace {
 // A server configured as node 1 of single-node cluster 1 can open the same directory.
 constexpr ClusterId kCluster{1};
 constexpr NodeId kSelf{1};
-constexpr node::ClientId kEmbeddedClientId{1};
-
-/// Backpressure: with this many commands or bytes in flight, a write blocks until all but the
-/// newest command have completed.
-constexpr u64 kCommandsInFlightMax = 256;
-constexpr u64 kCommandBytesInFlightMax = real::WriteBuffer::kBytesMax / 2;
 
 static_assert(Bitcask::Batch::kChangeBytes >= bitcask::kRecordHeaderBytes + bitcask::kRecordAlign);
 static_assert(Bitcask::Batch::kBytesMax + kv::kCommandHeaderBytes <= machine::kCommandBytesMax);
@@ -47,8 +41,9 @@ node::Options node_options(const Bitcask::Options& store_options) {
   options.segment_bytes =
       store_options.read_only ? bitcask::kSegmentBytesMin : store_options.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
-  options.value_cache_bytes = 8 * real::WriteBuffer::kBytesMax;    // get() reads via mmap.
-  options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
+  options.value_cache_bytes = 8 * bitcask::kPendingBytesMax;  // get() reads via mmap.
+  // A command stays in flight until the caller's next call, however late that comes.
+  options.park_timeout = options.request_timeout = seconds(1'000'000'000);
   return options;
 }
 
@@ -91,84 +86,19 @@ struct Bitcask::State {
 
   void check_writable() const {
     if (driver.is_read_only()) throw BitcaskError{"the store is open for reading only"};
-  }
-
-  /// Buffers a put, or an erase if `value` is nullopt.
-  void buffer_change(std::string_view key, std::optional<std::string_view> value) {
-    check_writable();
-    check_sizes(key, value.value_or(""));
-    const real::WriteBuffer::Change change{
-        .key = as_bytes(key), .value = value ? std::optional{as_bytes(*value)} : std::nullopt};
-    if (!write_buffer.can_add(change)) {
-      submit();
-      apply_backpressure();
+    if (folds_in_progress != 0) {
+      throw BitcaskError{"the store cannot change during fold(): collect the changes in a Batch"};
     }
-    write_buffer.add(change);
-  }
-
-  /// Submits the buffered changes to the node as one command.
-  void submit() {
-    if (!write_buffer.empty()) send_write(write_buffer.take_command());
-  }
-
-  void send_write(Bytes encoded) {
-    if (driver.node().is_full()) {
-      driver.run_maintenance(real::monotonic_now());  // Space may be free again.
-    }
-    bytes_in_flight += encoded.size();
-    send_request(encoded);
-  }
-
-  void send_request(Bytes encoded) {
-    submitted_count += 1;
-    driver.step(node::ClientRequest{
-        .client = kEmbeddedClientId, .request = {submitted_count}, .command = encoded});
-  }
-
-  void apply_backpressure() {
-    if (bytes_in_flight >= kCommandBytesInFlightMax ||
-        submitted_count - driver.answered_count() >= kCommandsInFlightMax) {
-      wait_for(submitted_count - 1);
-    }
-  }
-
-  /// Blocks until the first `count` commands are durable and applied, or rejected.
-  void wait_for(u64 count) {
-    if (driver.answered_count() == submitted_count) return;
-    const Instant started_at = real::monotonic_now();
-    driver.wait_until([&] { return driver.answered_count() >= count; });
-    bytes_in_flight = 0;
-    driver.begin_write();
-    driver.run_maintenance(started_at);
-  }
-
-  void flush_and_wait() {
-    submit();
-    wait_for(submitted_count);
-    // No timer runs between calls, so LOG_END must be updated now.
-    driver.record_log_end(real::LogEndWriteMode::cached);
-    const std::string error = driver.take_error();
-    if (!error.empty()) throw real::store_error(error);
-  }
-
-  void close() {
-    try {
-      flush_and_wait();
-      // A program that runs only briefly would otherwise never complete a snapshot.
-      const node::Node& node = driver.node();
-      while ((node.is_snapshotting() || !node.store().can_edit_manifest()) && driver.advance()) {
-      }
-      driver.write_sync_marker();
-    } catch (const BitcaskError&) {
-      // A full disk rejects the latest changes, but the earlier ones are stored.
-      driver.record_log_end(real::LogEndWriteMode::durable);
-      throw;
-    }
-    driver.record_log_end(real::LogEndWriteMode::durable);
   }
 
   [[nodiscard]] const bitcask::Records& records() const {
     return driver.node().replica().records();
+  }
+
+  /// The node's time advances only with its log, which stands still between writes.
+  [[nodiscard]] bool has_expired(Bytes key) const {
+    const WallTime expiry = records().expiries().of(key);
+    return expiry != bitcask::kNoExpiry && expiry < real::wall_now();
   }
 
   /// Returns nullopt if the value is corrupt.
@@ -180,29 +110,23 @@ struct Bitcask::State {
 
   /// Makes the node read `key`, so that it detects the corruption too. If the record is still in
   /// the Raft log, the node compacts that segment away, so that the directory can be reopened.
-  /// REQUIRES: no command is in flight.
   void trigger_corruption_check(std::string_view key) {
     if (driver.is_read_only()) return;
-    const std::string earlier_error = driver.take_error();
     command.clear();
     const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
     SNOWFLK_ASSERT(encoded.has_value());
-    send_request(command);
+    writes.execute_read(command);
     const node::Node& node = driver.node();
     driver.wait_until([&] {
-      if (driver.answered_count() != submitted_count || node.phase() != node::Phase::running) {
-        return false;
-      }
-      return !node.store().has_retired_segment() || node.is_full();
+      return node.phase() == node::Phase::running &&
+             (!node.store().has_retired_segment() || node.is_full());
     });
-    driver.set_error(earlier_error);
   }
 
+  u64 folds_in_progress = 0;
   real::InlineDriver driver;
-  u64 submitted_count = 0;
-  u64 bytes_in_flight = 0;
+  real::WritePath writes{driver};
   std::vector<std::byte> command;  // scratch buffer for encoding a batch or a read
-  real::WriteBuffer write_buffer;
 };
 
 void Bitcask::Batch::change(std::string_view key, std::optional<std::string> value) {
@@ -220,12 +144,7 @@ Bitcask::Bitcask(const std::string& directory, const Options& options)
     : state_(std::make_unique<State>(directory, options)) {}
 
 Bitcask::~Bitcask() {
-  if (!state_ || state_->driver.is_read_only()) return;
-  try {
-    state_->close();
-  } catch (const std::exception&) {
-    state_.reset();  // A caller who wants errors calls sync() first.
-  }
+  if (state_ && !state_->driver.is_read_only()) state_->writes.close();
 }
 
 Bitcask::Bitcask(Bitcask&&) noexcept = default;
@@ -237,10 +156,16 @@ Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
 }
 
 void Bitcask::put(std::string_view key, std::string_view value) {
-  state_->buffer_change(key, value);
+  state_->check_writable();
+  check_sizes(key, value);
+  state_->writes.add({.key = as_bytes(key), .value = as_bytes(value)});
 }
 
-void Bitcask::erase(std::string_view key) { state_->buffer_change(key, std::nullopt); }
+void Bitcask::erase(std::string_view key) {
+  state_->check_writable();
+  check_sizes(key, "");
+  state_->writes.add({.key = as_bytes(key), .value = std::nullopt});
+}
 
 // The batch becomes one command and thus one log entry, which makes it atomic across crashes and on
 // a full disk.
@@ -257,36 +182,37 @@ void Bitcask::write(const Batch& batch) {
     throw BitcaskError{"the write batch is too large: " + std::to_string(batch.bytes()) +
                        " bytes, but the limit is " + std::to_string(Batch::kBytesMax)};
   }
-  // The batch may depend on earlier puts, so throw now if one was rejected.
-  state_->flush_and_wait();
-  if (batch.empty()) return;
+  if (batch.empty()) return sync();
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased_keys, pairs, state_->command);
   SNOWFLK_ASSERT(encoded.has_value());
-  state_->send_write(state_->command);
-  state_->flush_and_wait();
+  state_->writes.execute(state_->command);
 }
 
-void Bitcask::sync() { state_->flush_and_wait(); }
+void Bitcask::sync() { state_->writes.flush(); }
 
 std::optional<std::string> Bitcask::get(std::string_view key) {
-  if (const auto change = state_->write_buffer.find(as_bytes(key))) {
+  if (const auto change = state_->writes.find(as_bytes(key))) {
     if (!change->value) return std::nullopt;
     return std::string{as_text(*change->value)};
   }
-  state_->wait_for(state_->submitted_count);
   const bitcask::KeyLookup found = state_->records().find(as_bytes(key));
-  if (found.where == bitcask::KeyLookup::Where::absent) return std::nullopt;
+  if (found.where == bitcask::KeyLookup::Where::absent || state_->has_expired(as_bytes(key)))
+    return std::nullopt;
   if (const auto value = state_->value_of(found)) return std::string{*value};
   state_->trigger_corruption_check(key);
   throw corrupt_value_error(key, found.location);
 }
 
 void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
-  state_->flush_and_wait();
+  sync();
+  state_->folds_in_progress += 1;
+  const auto end_fold = [](State* state) { state->folds_in_progress -= 1; };
+  const std::unique_ptr<State, decltype(end_fold)> at_exit{state_.get(), end_fold};
   std::string value;  // A copy, because `visit` may call get() and invalidate the view.
   std::vector<std::pair<std::string, bitcask::RecordLocation>> corrupt_records;
   state_->records().for_each([&](Bytes key, const bitcask::KeyLookup& found) {
+    if (state_->has_expired(key)) return;
     if (const auto intact_value = state_->value_of(found)) {
       value = *intact_value;
       visit(as_text(key), value);
@@ -301,13 +227,21 @@ void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>
 }
 
 std::uint64_t Bitcask::size() {
-  state_->flush_and_wait();
-  return state_->records().size();
+  sync();
+  const bitcask::ExpiryTable& expiries = state_->records().expiries();
+  u64 count = state_->records().size();
+  const WallTime now = real::wall_now();
+  if (expiries.next() >= now) return count;
+  expiries.keys().for_each([&](Bytes, u64 encoded_expiry) {
+    const WallTime expiry{static_cast<i64>(encoded_expiry)};
+    if (expiry < now && !expiries.has_passed(expiry)) count -= 1;
+  });
+  return count;
 }
 
 void Bitcask::merge() {
   state_->check_writable();
-  state_->flush_and_wait();
+  state_->writes.take_over();
   real::InlineDriver& driver = state_->driver;
   driver.step(node::Compact{});
   driver.wait_until([&] { return !driver.node().is_compacting(); });

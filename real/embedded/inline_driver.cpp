@@ -82,7 +82,6 @@ void InlineDriver::throw_if_failed() const {
 
 void InlineDriver::step(const node::Input& input) {
   throw_if_failed();
-  last_fork_count_ = fork_count();
   node_.step(node_time(), input, effects_);
   queue_effects();
 }
@@ -152,7 +151,9 @@ void InlineDriver::begin_batch_sync() {
   if (auto files = files_.share_open_file(sync->file)) {
     // Start writeback while the thread is being created. The sync reports any write error.
     ::sync_file_range(files->open(sync->file)->get(), 0, 0, SYNC_FILE_RANGE_WRITE);
-    batch_sync_.emplace(*std::move(files), std::span{queued_ops}.first(1));
+    // The receipt is left to end_batch_sync(), because the thread has only this one file.
+    const bitcask::DiskOp op{.action = bitcask::Sync{.file = sync->file}};
+    batch_sync_.emplace(*std::move(files), std::span{&op, 1});
   }
 }
 
@@ -163,6 +164,12 @@ void InlineDriver::end_batch_sync() {
   SNOWFLK_ASSERT(batch_sync_.has_value());
   auto& queued_ops = lane_queue(bitcask::Lane::log);
   const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = queued_ops.front().sequence};
+  auto receipt = std::get<bitcask::Sync>(queued_ops.front().action).receipt;
+  std::vector<std::byte> receipt_bytes;  // The step may reuse the node's buffer.
+  if (receipt) {
+    receipt_bytes.assign(receipt->bytes.begin(), receipt->bytes.end());
+    receipt->bytes = receipt_bytes;
+  }
   // Assume failure until the sync completes, so that the node stays halted if step() throws.
   halt_reason_ = machine::kDiskErrorText;
   node_.step(node_time(), synced, effects_);
@@ -170,6 +177,7 @@ void InlineDriver::end_batch_sync() {
   halt_reason_ = batch_sync_->failure ? batch_sync_->failure->text : "";
   batch_sync_.reset();
   throw_if_failed();
+  if (receipt) files_.perform(*receipt);
   queued_ops.erase(queued_ops.begin());
   queue_effects();
 }
@@ -218,12 +226,13 @@ void InlineDriver::release_unlinked_file(const bitcask::DiskAction& action) {
   files_.forget(action);
 }
 
-void InlineDriver::begin_write() {
-  const auto& queued_ops = lane_queue(bitcask::Lane::log);
-  if (queued_ops.empty() || !std::holds_alternative<bitcask::Write>(queued_ops.front().action)) {
-    return;
-  }
-  execute_next(bitcask::Lane::log);
+bool InlineDriver::has_written(LogIndex index) const {
+  if (node_.store().durable_index() >= index) return true;
+  const auto is_write = [](const bitcask::DiskOp& op) {
+    return std::holds_alternative<bitcask::Write>(op.action);
+  };
+  return node_.store().last_written_index() >= index &&
+         std::ranges::none_of(lanes_[static_cast<unsigned>(bitcask::Lane::log)], is_write);
 }
 
 /// Returns fewer bytes than requested at the end of the file.
@@ -296,7 +305,6 @@ void InlineDriver::run_maintenance(Instant started_at) {
 // The node writes a sync marker after an idle delay, which is skipped by advancing its clock. If
 // the segment is full, it first creates a new one and then needs a second delay.
 void InlineDriver::write_sync_marker() {
-  if (last_fork_count_ != fork_count()) return;  // The other process may have appended to the log.
   const auto has_sync_marker = [this] {
     while (execute_next(bitcask::Lane::log)) {
     }
@@ -310,14 +318,14 @@ void InlineDriver::write_sync_marker() {
   }
 }
 
-void InlineDriver::record_log_end(LogEndWriteMode mode) {
-  const bitcask::LogEndRecord& last = node_.store().log_end().latest();
-  // After a failed sync, the node wrongly considers the batch durable (see `end_batch_sync`).
-  if (!halt_reason_.empty() || last.batch.sequence == 0 || is_read_only()) return;
-  if (std::exchange(recorded_batch_, last.batch) == last.batch && mode == LogEndWriteMode::cached) {
-    return;
+void InlineDriver::sync_log() {
+  if (batch_sync_) batch_sync_->task.wait();
+  const auto& queued_ops = lane_queue(bitcask::Lane::log);
+  if (!queued_ops.empty() && !batch_sync_ && halt_reason_.empty()) {
+    const auto* sync = std::get_if<bitcask::Sync>(&queued_ops.front().action);
+    if (sync != nullptr) files_.perform(bitcask::Sync{.file = sync->file});
   }
-  static_cast<void>(real::record_log_end(files_, last, mode));
+  files_.perform(bitcask::Sync{.file = bitcask::kLogEndFile});
 }
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& location) {

@@ -13,7 +13,6 @@
 #include "real/disk/file_table.hpp"
 #include "real/disk/mapped_files.hpp"
 #include "real/embedded/background_task.hpp"
-#include "real/embedded/log_end_file.hpp"
 #include "real/embedded/overlay.hpp"
 
 namespace snowflk::real {
@@ -25,22 +24,26 @@ class InlineDriver {
 
   [[nodiscard]] const node::Node& node() const { return node_; }
   [[nodiscard]] bool is_read_only() const { return directory_.is_read_only(); }
+  [[nodiscard]] FileTable& files() { return files_; }
   void step(const node::Input& input);
+  /// Makes every later step throw.
+  void halt(std::string reason) { halt_reason_ = std::move(reason); }
+  void throw_if_failed() const;
   /// Handles one pending disk operation, read or expired timer. Returns false if there is none.
   bool advance();
   /// Runs the node until `done` returns true. Throws if the disk stays full for a few seconds.
   void wait_until(const std::function<bool()>& done);
-  /// Writes the pending batch. A large batch is then synced in the background.
-  void begin_write();
+  /// Whether the entry `index` is in a segment, though perhaps not synced.
+  [[nodiscard]] bool has_written(LogIndex index) const;
   /// Runs merges and snapshots for as long as foreground work has taken since `started_at`. With a
   /// smaller share of the time they would fall ever further behind.
   void run_maintenance(Instant started_at);
   /// Writes a sync marker after the last batch, if there is space. Without it, later corruption of
-  /// that batch could look like a torn write. Only record_log_end() may be called afterwards.
+  /// that batch could look like a torn write. Only sync_log() may be called afterwards.
   void write_sync_marker();
-  /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
-  /// it is safe after a fork(), whichever process continues to write.
-  void record_log_end(LogEndWriteMode mode);
+  /// Syncs the last batch and LOG_END, if the disk allows. This changes no file, so it is safe
+  /// after a fork(), whichever process continues to write.
+  void sync_log();
 
   /// Reads a record's value, valid until the next call. Returns nullopt if it is corrupt.
   std::optional<Bytes> value_at(const bitcask::RecordLocation& location);
@@ -49,7 +52,6 @@ class InlineDriver {
   [[nodiscard]] u64 answered_count() const { return reply_count_; }
   /// The first error reply since the last call, or an empty string.
   std::string take_error() { return std::exchange(error_, {}); }
-  void set_error(std::string error) { error_ = std::move(error); }
   /// The number of failed disk operations.
   [[nodiscard]] u64 disk_failures() const { return disk_failures_; }
 
@@ -67,7 +69,6 @@ class InlineDriver {
     return lanes_[static_cast<unsigned>(lane)];
   }
   [[nodiscard]] node::Now node_time() const;
-  void throw_if_failed() const;
   void queue_effects();
   bool execute_next(bitcask::Lane lane);
   void report_result(bitcask::Lane lane, const std::optional<Failure>& failure);
@@ -95,9 +96,7 @@ class InlineDriver {
   u64 reply_count_ = 0;
   u64 disk_failures_ = 0;
   std::string last_disk_error_;
-  u64 last_fork_count_ = 0;          // fork_count() at the last step
-  Duration clock_offset_;            // how far the node's clock was advanced to skip timers
-  bitcask::BatchId recorded_batch_;  // the last batch written by record_log_end()
+  Duration clock_offset_;  // how far the node's clock was advanced to skip timers
   // Declared last, so that their threads are joined while the directory is still locked.
   std::optional<OffloadedOps> batch_sync_;
   std::optional<OffloadedOps> background_ops_;

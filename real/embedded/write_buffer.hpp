@@ -1,10 +1,11 @@
-// The embedded store's write buffer: either only puts or only erases, not yet submitted to the
-// node. Each change is encoded directly into the MSET or DEL command that will carry it.
+// The embedded store's puts and erases that are not yet submitted to the node. They become one
+// command.
 #pragma once
 
 #include <optional>
 #include <vector>
 
+#include "core/bitcask/format/pending.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "real/os/clock.hpp"
 
@@ -12,21 +13,21 @@ namespace snowflk::real {
 
 class WriteBuffer {
  public:
-  /// Limit on the key and value bytes in one command. A single change may exceed it.
-  static constexpr std::size_t kBytesMax = 1U << 20;
-  static constexpr std::size_t kPutsMax = 16384;
-  static constexpr std::size_t kErasesMax = 2 * kPutsMax;
-
   struct Change {
     Bytes key;
     std::optional<Bytes> value;  // nullopt for an erase
   };
 
+  /// Replaces `command` with a command that makes only this change.
+  static void encode(const Change& change, std::vector<std::byte>& command);
+
   [[nodiscard]] bool empty() const { return spans_.empty(); }
-  /// Whether `change` can be part of the same command.
-  [[nodiscard]] bool can_add(const Change& change) const;
-  /// REQUIRES: can_add(change), and the key and value are within the size limits.
-  void add(const Change& change);
+  /// An upper bound on the size of the command.
+  [[nodiscard]] std::size_t bytes() const { return empty() ? 0 : command_.size(); }
+  /// Reserves memory, so that add() cannot throw for changes that fit into a PENDING file.
+  void reserve();
+  /// `command` is the encode() of `change`.
+  void add(const Change& change, Bytes command);
   /// The last change of `key`; borrowed until the next add().
   std::optional<Change> find(Bytes key);
   /// Empties the buffer and returns its command, valid until the next add(). REQUIRES: !empty().
@@ -34,15 +35,17 @@ class WriteBuffer {
 
  private:
   struct RecordSpan {
-    std::size_t key_offset = 0;  // offset in command_; the value follows the key
+    u32 key_offset = 0;  // offset in command_; the value follows the key
     u32 key_bytes = 0;
     u32 value_bytes = 0;
+    bool is_erase = false;
   };
   [[nodiscard]] Change change_at(const RecordSpan& record_span) const;
+  void index_changes();
+  void encode_mixed_changes();
 
-  bool holds_erases_ = false;
-  std::size_t bytes_ = 0;  // total size of keys and values
-  std::vector<std::byte> command_;
+  std::size_t erase_count_ = 0;
+  std::vector<std::byte> command_;  // room for a header, and one record for each change
   std::vector<RecordSpan> spans_;
   // Maps keys to indexes in `spans_`. Built lazily, so write-only callers do not pay for it.
   bitcask::Keydir index_{0, kProductionBounds.table_keys_max, entropy()};

@@ -112,6 +112,7 @@ std::string Endpoint::numeric_text() const {
 
 std::optional<Fd> accept_one(int listener, int& error) {
   error = 0;
+  const StandardFdGuard guard;
   Fd fd{::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
   if (!fd.open()) {
     // A connection aborted before accept() is not an error. If more are pending, the poller reports

@@ -212,8 +212,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 50, with::crash_probes,
       skip_reason_mask(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"log_end_recorded", PropertyGroup::storage, "safety",
-     "With `records_log_end`, the file `LOG_END` covers each durable batch within a second, and "
-     "all of them once the node is idle or has shut down.",
+     "With `records_log_end`, the file `LOG_END` names each batch as soon as that is durable. "
+     "It is synced within a second, and once the node is idle or has shut down.",
      {PropertyFamily::full, 90, with::log_end_records,
       skip_reason_mask(beyond_bounds, damaged_disk, disk_errors)}},
     {"ends_in_time", PropertyGroup::storage, "liveness",

@@ -30,6 +30,14 @@ void Disk::issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation,
   DiskTask& task = lane.queue.emplace_back();
   task.sequence = op.sequence;
   task.cause = cause;
+  const auto copy_data = [&](const bitcask::Write& write) {
+    task.offset = write.offset;
+    if (!lane.spare_buffers.empty()) {
+      task.bytes = std::move(lane.spare_buffers.back());
+      lane.spare_buffers.pop_back();
+    }
+    task.bytes.assign(write.bytes.begin(), write.bytes.end());
+  };
   std::visit(Overloaded{[&](const bitcask::Create& create) {
                           task.action = DiskActionKind::create;
                           task.file = create.file;
@@ -38,16 +46,14 @@ void Disk::issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation,
                         [&](const bitcask::Write& write) {
                           task.action = DiskActionKind::write;
                           task.file = write.file;
-                          task.offset = write.offset;
-                          if (!lane.spare_buffers.empty()) {
-                            task.bytes = std::move(lane.spare_buffers.back());
-                            lane.spare_buffers.pop_back();
-                          }
-                          task.bytes.assign(write.bytes.begin(), write.bytes.end());
+                          copy_data(write);
                         },
                         [&](const bitcask::Sync& sync) {
                           task.action = DiskActionKind::sync;
                           task.file = sync.file;
+                          if (!sync.receipt) return;
+                          task.to = sync.receipt->file;
+                          copy_data(*sync.receipt);
                         },
                         [&](const bitcask::SyncDirectory&) {
                           task.action = DiskActionKind::sync_directory;
@@ -168,6 +174,11 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
                                 .file = task.file,
                                 .refused = error.has_value(),
                                 .error = error.value_or(DiskError::io)};
+  if (error) {
+    for (DiskTask& later : state.queue) {  // A sync of this file loses its receipt.
+      if (later.action == DiskActionKind::sync && later.file == finished.file) later.bytes.clear();
+    }
+  }
   pop_front_task(state);
   last_completion_at_ = schedule.now();
   start(lane, schedule, incarnation);
@@ -185,7 +196,7 @@ void Disk::pop_front_task(LaneState& lane) {
   lane.executing = false;
   lane.completed_by_script = false;
   lane.scripted_error.reset();
-  if (DiskTask& task = lane.queue.front(); task.action == DiskActionKind::write) {
+  if (DiskTask& task = lane.queue.front(); !task.bytes.empty()) {
     task.bytes.clear();  // keeps copies of the world cheap
     lane.spare_buffers.push_back(std::move(task.bytes));
   }
@@ -268,10 +279,18 @@ std::optional<DiskError> Disk::sync(DiskTask& task) {
   }
   if (ignores_syncs_ || chance_ppm(error_prng_, options_.lying_sync_ppm)) {
     counters_.ignored_syncs += 1;
-    return std::nullopt;
+  } else {
+    content->sync();
   }
-  content->sync();
+  write_receipt(task);
   return std::nullopt;
+}
+
+// A receipt takes no time and draws no fault. A power loss may still lose or garble it.
+void Disk::write_receipt(const DiskTask& task) {
+  Content* const content = task.bytes.empty() ? nullptr : find(task.to);
+  if (content == nullptr || task.offset + task.bytes.size() > content->size()) return;
+  content->write(task.offset, task.bytes, writeback_prng_, 0);
 }
 
 void Disk::rename(const DiskTask& task) {

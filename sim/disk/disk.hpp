@@ -37,8 +37,8 @@ struct DiskTask {
   u64 sequence = 0;
   DiskActionKind action = DiskActionKind::write;
   bitcask::FileId file;
-  bitcask::FileId to;  // rename: the new name
-  u64 offset = 0;      // write: the file offset
+  bitcask::FileId to;  // rename: the new name; sync: the file of the receipt
+  u64 offset = 0;      // write, and the receipt of a sync: the file offset
   u64 size = 0;        // create: the file size
   std::vector<std::byte> bytes;
   u64 done = 0;                   // write: bytes written so far
@@ -190,8 +190,10 @@ class Disk {
   [[nodiscard]] bool is_detectable(const RangeDamaged& range, u64 directory) const;
   /// Permanently corrupts `range`. Returns false if it does not exist. REQUIRES: the node is down.
   bool damage_range(const RangeDamaged& range);
-  /// The newest synced record in LOG_END, the file that records how far the log reaches.
-  [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(u64 directory) const;
+  /// The newest record in LOG_END, the file that records how far the log reaches, among those that
+  /// survive `crash`.
+  [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(
+      u64 directory, CrashKind crash = CrashKind::machine) const;
   /// Returns true if `file` is LOG_END and may be the only evidence that a segment lost its tail.
   [[nodiscard]] bool is_only_proof_of_lost_tail(bitcask::FileId file) const;
   /// Permanently removes all files. Returns false if there are none. REQUIRES: the node is down.
@@ -373,6 +375,7 @@ class Disk {
   std::optional<bitcask::DiskError> create(const DiskTask& task);
   std::optional<bitcask::DiskError> write(DiskTask& task);
   std::optional<bitcask::DiskError> sync(DiskTask& task);
+  void write_receipt(const DiskTask& task);
   void rename(const DiskTask& task);
   std::optional<bitcask::DiskError> unlink(const DiskTask& task);
   void fail(DiskTask& task);

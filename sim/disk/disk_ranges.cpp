@@ -46,13 +46,14 @@ std::optional<RangeDamaged> Disk::draw_range_to_damage(Prng& prng) const {
   return range;
 }
 
-std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory) const {
-  if (!durable_directory_.contains(bitcask::kLogEndFile)) return std::nullopt;
+std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory, CrashKind crash) const {
+  const bool loses_power = crash == CrashKind::machine;
+  if (loses_power && !durable_directory_.contains(bitcask::kLogEndFile)) return std::nullopt;
   std::vector<std::byte> bytes(bitcask::kLogEndBytes);
   peek(bitcask::kLogEndFile, 0, bytes);
   bitcask::LogEndSlots found = bitcask::decode_log_end(bytes, directory);
   for (std::size_t slot = 0; slot < bitcask::kLogEndSlots; ++slot) {
-    if (is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes)) {
+    if (loses_power && is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes)) {
       found.slots[slot].reset();
     }
   }

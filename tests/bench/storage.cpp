@@ -60,7 +60,6 @@ struct PutLoad {
   bool syncs;  // sync every batch, rather than once at the end
 };
 constexpr std::array kPutLoads{PutLoad{"puts", kPuts, 1, false},
-                               PutLoad{"puts in batches", kPuts, kBatch, false},
                                PutLoad{"puts in synced batches", kPuts, kBatch, true},
                                PutLoad{"synced puts", kSingles, 1, true}};
 constexpr std::array<std::string_view, 2> kGetLoads{"gets after a start", "gets again"};

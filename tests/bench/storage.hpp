@@ -17,7 +17,8 @@ using Pair = std::pair<std::string, std::string>;
 class Store {
  public:
   virtual ~Store() = default;
-  /// If `sync` is set, all writes so far are durable on return.
+  /// The pairs are atomic, and survive the end of the process on return. If `sync` is set, all
+  /// writes so far also survive a power failure.
   virtual void put(std::span<const Pair> pairs, bool sync) = 0;
   /// Returns the size of the value.
   virtual std::size_t get(std::string_view key) = 0;

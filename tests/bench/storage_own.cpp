@@ -10,8 +10,14 @@ class OwnStore final : public Store {
  public:
   explicit OwnStore(const std::string& directory) : store_(directory) {}
   void put(std::span<const Pair> pairs, bool sync) override {
-    for (const auto& [key, value] : pairs) store_.put(key, value);
-    if (sync) store_.sync();
+    if (pairs.size() == 1) {
+      store_.put(pairs.front().first, pairs.front().second);
+      if (sync) store_.sync();
+      return;
+    }
+    Bitcask::Batch batch;
+    for (const auto& [key, value] : pairs) batch.put(key, value);
+    store_.write(batch);
   }
   std::size_t get(std::string_view key) override { return store_.get(key)->size(); }
 

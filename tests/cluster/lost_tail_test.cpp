@@ -46,6 +46,18 @@ TEST_CASE("a single node refuses a log that has lost the write just before a cle
   CHECK(ask(server.node(), {"GET", "key"}).contains("MISCONF"));
 }
 
+TEST_CASE("a node that is killed right after a write notices the loss of that write") {
+  const testing::Scratch scratch;
+  StandaloneNode server;
+  server.start({"--bootstrap"});
+  REQUIRE(server.serves());
+  REQUIRE(answers(server.node(), {"SET", "key", kLastValue}, "OK"));
+  server.node().process->signal(SIGKILL);
+  server.end();
+  zero_log_tail(server.node().data);
+  check_reports_lost_tail(scratch, "inspect " + server.node().data);
+}
+
 TEST_CASE("a backup and a restored directory notice that their last write is lost") {
   const testing::Scratch scratch;
   StandaloneNode server;

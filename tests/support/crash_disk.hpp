@@ -46,6 +46,10 @@ class CrashDisk {
       if (const auto* write = std::get_if<bitcask::Write>(&op.action)) {
         pending.bytes.assign(write->bytes.begin(), write->bytes.end());
       }
+      const auto* sync = std::get_if<bitcask::Sync>(&op.action);
+      if (sync != nullptr && sync->receipt) {
+        pending.bytes.assign(sync->receipt->bytes.begin(), sync->receipt->bytes.end());
+      }
       lanes_[static_cast<unsigned>(op.lane)].push_back(std::move(pending));
     }
   }
@@ -261,7 +265,13 @@ class CrashDisk {
             [&](const bitcask::Write& write) {
               inodes_[names_.at(write.file)].write(write.offset, pending.bytes);
             },
-            [&](const bitcask::Sync& sync) { inodes_[names_.at(sync.file)].sync(); },
+            [&](const bitcask::Sync& sync) {
+              inodes_[names_.at(sync.file)].sync();
+              if (!sync.receipt || !names_.contains(sync.receipt->file)) return;
+              Inode& inode = inodes_[names_.at(sync.receipt->file)];
+              if (sync.receipt->offset + pending.bytes.size() > inode.cache.size()) return;
+              inode.write(sync.receipt->offset, pending.bytes);
+            },
             [&](const bitcask::SyncDirectory&) {
               durable_names_ = names_;
               unsynced_names_.clear();

@@ -58,6 +58,7 @@ def layouts(program: Program) -> Iterator[str]:
     yield section("Metadata", "core/bitcask/format/meta.hpp")
     yield section("Ids", "core/bitcask/format/directory_ids.hpp")
     yield section("Log end", "core/bitcask/format/log_end.hpp")
+    yield section("Pending entries", "core/bitcask/format/pending.hpp")
     yield section("Manifest", "core/bitcask/format/manifest.hpp")
     yield section("Segment", "core/bitcask/format/segment.hpp")
     yield section("Batch", "core/bitcask/format/batch.hpp")

@@ -35,7 +35,7 @@ bool LogEndRecord::is_in_segment(const SegmentHeader& header) const {
 }
 
 void encode_log_end(const LogEndRecord& record, MutableBytes slot) {
-  SNOWFLK_ASSERT(slot.size() == kLogEndSlotBytes);
+  SNOWFLK_ASSERT(slot.size() >= kDiskSectorBytes);
   std::ranges::fill(slot, std::byte{0});
   store_le<u64>(slot.data() + 16, record.directory);
   store_le<u64>(slot.data() + 24, record.batch.incarnation.value);
@@ -44,6 +44,11 @@ void encode_log_end(const LogEndRecord& record, MutableBytes slot) {
   store_le<u64>(slot.data() + 48, record.offset);
   store_le<u32>(slot.data() + 56, record.seed);
   seal_envelope(kLogEndMagic, slot.first(kLogEndEncodedBytes));
+}
+
+std::optional<LogEndRecord> LogEndSlots::newest() const {
+  return std::ranges::max(slots, {},
+                          [](const auto& slot) { return slot.value_or(LogEndRecord{}).batch; });
 }
 
 u64 LogEndSlots::older_slot() const {

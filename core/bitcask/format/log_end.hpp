@@ -1,10 +1,12 @@
 // The durable end of the log, recorded outside the segments.
 //
 // Within a segment, the proof that a batch was synced is the next batch, so one damaged range can
-// erase both. This file names a batch that was synced; a log that ends before it is corrupt. Writes
-// alternate between the slots, so a torn write leaves the previous record.
+// erase both. This file names a batch that was synced; a log that ends before it is corrupt.
 //
-//   LOG_END = slot[2]                   8192 bytes
+// Synced writes alternate between slots 0 and 1, so a torn write leaves the previous record. Slot
+// 2, the receipt, is overwritten without a sync after each batch. Release 0.4 has no slot 2.
+//
+//   LOG_END = slot[3]                   12288 bytes
 //   slot    = envelope "FEND" |
 //     16  directory u64      the id of the directory; 0 in a backup without ids
 //     24  incarnation u64
@@ -25,9 +27,10 @@
 namespace snowflk::bitcask {
 
 inline constexpr FileId kLogEndFile{FileKind::log_end, 0};
-inline constexpr u64 kLogEndSlots = 2;
+inline constexpr u64 kLogEndSlots = 3;
 inline constexpr u64 kLogEndSlotBytes = kBlockBytes;
 inline constexpr u64 kLogEndBytes = kLogEndSlots * kLogEndSlotBytes;
+inline constexpr u64 kLogEndReceiptOffset = 2 * kLogEndSlotBytes;
 
 struct LogEndRecord {
   u64 directory = 0;
@@ -42,15 +45,15 @@ struct LogEndRecord {
   [[nodiscard]] bool is_in_segment(const SegmentHeader& header) const;
 };
 
-/// REQUIRES: slot.size() == kLogEndSlotBytes.
+/// REQUIRES: `slot` is a slot, or its first sector.
 void encode_log_end(const LogEndRecord& record, MutableBytes slot);
 
 /// The decoded slots of LOG_END. A slot is nullopt if it holds no usable record.
 struct LogEndSlots {
   std::array<std::optional<LogEndRecord>, kLogEndSlots> slots;
 
-  [[nodiscard]] std::optional<LogEndRecord> newest() const { return slots[1 - older_slot()]; }
-  /// The slot that the next record should overwrite.
+  [[nodiscard]] std::optional<LogEndRecord> newest() const;
+  /// The slot that the next synced record should overwrite: 0 or 1.
   [[nodiscard]] u64 older_slot() const;
 };
 

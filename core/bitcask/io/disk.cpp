@@ -13,6 +13,7 @@ constexpr std::string_view kManifestPrefix = "MANIFEST.";
 constexpr std::string_view kManifestNewPrefix = "MANIFEST.new.";
 constexpr std::string_view kIdsPrefix = "ids.";
 constexpr std::string_view kReservePrefix = "RESERVE.";
+constexpr std::string_view kPendingPrefix = "PENDING.";
 constexpr std::string_view kLogEndName = "LOG_END";
 constexpr std::size_t kHexDigits = 16;
 
@@ -65,6 +66,9 @@ std::optional<FileId> parse_file_name_leniently(std::string_view name) {
   if (name.starts_with(kReservePrefix)) {
     return parse_file_id(FileKind::reserve, name.substr(kReservePrefix.size()), 10);
   }
+  if (name.starts_with(kPendingPrefix)) {
+    return parse_file_id(FileKind::pending, name.substr(kPendingPrefix.size()), 10);
+  }
   if (name.starts_with(kManifestNewPrefix)) {
     return parse_file_id(FileKind::manifest_new, name.substr(kManifestNewPrefix.size()), 10);
   }
@@ -94,6 +98,7 @@ std::string file_name(FileId file) {
     case FileKind::ids: return std::string(kIdsPrefix) + format_file_number(file.number);
     case FileKind::reserve: return std::string(kReservePrefix) + format_file_number(file.number);
     case FileKind::log_end: return std::string(kLogEndName);
+    case FileKind::pending: return std::string(kPendingPrefix) + format_file_number(file.number);
     case FileKind::segment:
     case FileKind::merged:
     case FileKind::hint:

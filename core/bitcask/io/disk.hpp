@@ -14,7 +14,8 @@
 //             | MANIFEST.0                       marks that the data was dropped to free space
 //             | ids.0 ids.1                      the ids of the members' directories
 //             | LOG_END                          a batch that is known to be durable
-//             | RESERVE.<bytes>                  reserved space; empty while the disk is full
+//             | PENDING.<incarnation>            an embedded store's writes that are in no batch
+//             yet | RESERVE.<bytes>                  reserved space; empty while the disk is full
 //             | RESERVE.0                        created and removed to probe for free space
 #pragma once
 
@@ -42,12 +43,14 @@ enum class FileKind : u8 {
   reserve = 7,    // ballast, emptied when the disk is full
   hint_copy = 8,  // mirror of the hint file with the same number
   log_end = 9,    // records how far the log is durable
+  pending = 10,   // entries that are in no batch yet
 };
 SNOWFLK_NAMES(FileKind, meta, manifest, segment, manifest_new, ids, merged, hint, reserve,
-              hint_copy, log_end);
+              hint_copy, log_end, pending);
 
 /// meta.0 and meta.1; MANIFEST.<generation>; seg-<id:016x>.log; ids.0 and ids.1;
-/// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>; LOG_END.
+/// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>; LOG_END;
+/// PENDING.<incarnation>.
 struct FileId {
   static constexpr std::string_view kName = "file";
   FileKind kind = FileKind::meta;
@@ -103,6 +106,10 @@ struct Write {
 struct Sync {
   static constexpr std::string_view kName = "sync";
   FileId file;
+  /// A write that states that the file is durable. It is executed before the completion is
+  /// reported, unless the sync or a write to the file has failed. It is not synced, and it may fail
+  /// or find no file without a report.
+  std::optional<Write> receipt{};
   SNOWFLK_FIELDS(Sync, file);
 };
 /// Makes all earlier creations, renames and removals durable.

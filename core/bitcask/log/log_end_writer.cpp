@@ -15,7 +15,9 @@ void LogEndWriter::close() {
 
 void LogEndWriter::flush(Instant now, bool idle, Output out) {
   if (busy() || !is_behind()) return;
-  const bool urgent = (idle || closing_) && !last_write_lacked_space_;
+  const bool is_far_behind =
+      latest_log_end_.batch.sequence >= recorded_batch_.sequence + kBatchesPerUpdate;
+  const bool urgent = (idle || closing_ || is_far_behind) && !last_write_lacked_space_;
   if (!urgent && now < next_log_end_write_at_) return;
   next_log_end_write_at_ = now + kUpdateInterval;
   last_write_lacked_space_ = false;

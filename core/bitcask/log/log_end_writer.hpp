@@ -1,4 +1,5 @@
-// Keeps the LOG_END file (format/log_end.hpp) up to date, using the background disk queue.
+// Creates the LOG_END file (format/log_end.hpp) and keeps its synced slots up to date, using the
+// background disk queue. They cover a power failure; the writer's receipts cover a killed process.
 //
 // A record may lag behind the log, but never names a batch that is not durable. Only a shutdown
 // waits for it. The file is overwritten in place, so it needs no free space once it exists.
@@ -13,8 +14,10 @@ namespace snowflk::bitcask {
 
 class LogEndWriter {
  public:
-  /// The interval between updates under load, and between retries on a full disk.
+  /// The longest interval between updates under load, and that between retries on a full disk.
   static constexpr Duration kUpdateInterval = seconds(1);
+  /// An update costs about as much as a batch, so one for this many takes under 3 % of the time.
+  static constexpr u64 kBatchesPerUpdate = 40;
 
   /// `exists`: the file is present with its full size. `slot`: the slot to write first.
   void start(bool exists, u64 slot);
@@ -26,7 +29,7 @@ class LogEndWriter {
   void close();
   [[nodiscard]] bool is_closing() const { return closing_; }
 
-  /// Starts a write if one is due. If the log is `idle`, does not wait for `kUpdateInterval`.
+  /// Starts a write if one is due. If the log is `idle`, it is due at once.
   void flush(Instant now, bool idle, Output out);
   [[nodiscard]] Instant deadline() const {
     return !busy() && is_behind() ? next_log_end_write_at_ : kNever;

@@ -47,7 +47,7 @@ BatchHeader Writer::make_batch_header(const BatchContext& context) const {
 
 void Writer::write(const BatchContext& context, Output out) {
   BatchHeader header = make_batch_header(context);
-  write_batch(header, batch_buffer_.prefix(batch_body_bytes_max_), out);
+  write_batch(context, header, batch_buffer_.prefix(batch_body_bytes_max_), out);
 }
 
 void Writer::write_recovery_batch(const BatchContext& context, Incarnation retained_incarnation,
@@ -57,19 +57,19 @@ void Writer::write_recovery_batch(const BatchContext& context, Incarnation retai
   header.flags = kRecoveryBatchFlag;
   header.last_retained_incarnation = retained_incarnation.value;
   header.last_retained_sequence = last_retained_sequence;
-  write_batch(header, batch_buffer_.all(), out);
+  write_batch(context, header, batch_buffer_.all(), out);
 }
 
 void Writer::write_sync_marker(const BatchContext& context, Output out) {
   SNOWFLK_ASSERT(!batch_buffer_.must_write());
   BatchHeader header = make_batch_header(context);
   header.flags = kSyncMarkerFlag;
-  write_batch(header, {}, out);
-  in_flight_batch_.is_sync_marker = true;
+  write_batch(context, header, {}, out);
   last_was_sync_marker_ = true;
 }
 
-void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out) {
+void Writer::write_batch(const BatchContext& context, BatchHeader& header,
+                         const BatchBuffer::BatchPrefix& prefix, Output out) {
   SNOWFLK_ASSERT(!has_batch_in_flight());
   SNOWFLK_ASSERT(durable_ + 1 == header.sequence);  // one batch in flight
   if (prefix.entries == 0) header.first_index = 0;
@@ -83,7 +83,7 @@ void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& pr
   in_flight_batch_.first_ticket = batch_buffer_.must_write() ? batch_buffer_.first_ticket() : 0;
   in_flight_batch_.first_index = header.first_index;
   in_flight_batch_.count = header.count;
-  in_flight_batch_.is_sync_marker = false;
+  in_flight_batch_.is_sync_marker = (header.flags & kSyncMarkerFlag) != 0;
   if (header.trunc_from != 0) {
     last_written_index_ = std::min(last_written_index_, LogIndex{header.trunc_from - 1});
   }
@@ -96,13 +96,32 @@ void Writer::write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& pr
   const FileId file{FileKind::segment, segment_.segment};
   in_flight_batch_.first_operation =
       out.disk.issue(Lane::log, Write{.file = file, .offset = position_, .bytes = bytes_});
-  in_flight_batch_.last_operation = out.disk.issue(Lane::log, Sync{.file = file});
+  in_flight_batch_.last_operation =
+      out.disk.issue(Lane::log, Sync{.file = file, .receipt = encode_receipt(context)});
   out.events.emplace_back(BatchWritten{
       .sequence = header.sequence, .first = {header.first_index}, .count = header.count});
   chain_ = extend_hash_chain(chain_, Bytes{bytes_}.first(kDiskSectorBytes));
   position_ += bytes_.size();
   sequence_ = header.sequence;
   last_was_sync_marker_ = false;
+}
+
+// A sync marker holds no data, so losing it alone must not count as corruption.
+std::optional<LogEndRecord> Writer::log_end_record(std::optional<u64> directory) const {
+  if (!directory || in_flight_batch_.is_sync_marker) return std::nullopt;
+  return LogEndRecord{.directory = *directory,
+                      .batch = {segment_.incarnation, in_flight_batch_.sequence},
+                      .segment = segment_.segment,
+                      .offset = in_flight_batch_.offset,
+                      .seed = seed_};
+}
+
+std::optional<Write> Writer::encode_receipt(const BatchContext& context) {
+  const auto record = log_end_record(context.directory);
+  if (!record) return std::nullopt;
+  receipt_bytes_.resize(kDiskSectorBytes);
+  encode_log_end(*record, receipt_bytes_);
+  return Write{.file = kLogEndFile, .offset = kLogEndReceiptOffset, .bytes = receipt_bytes_};
 }
 
 void Writer::record_derived_locations(const BatchHeader& header, const BatchBody& body) {

@@ -6,10 +6,12 @@
 // sequence numbers, hash chain values and offsets, and owns the buffer of the batch in flight.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/recovered.hpp"
 #include "core/bitcask/format/segment.hpp"
@@ -18,11 +20,12 @@
 
 namespace snowflk::bitcask {
 
-/// The Raft state that is stored in each batch header.
+/// The Raft state that is stored in each batch header, and the directory's id for LOG_END.
 struct BatchContext {
   Term term;
   NodeId vote;
   LogIndex commit;
+  std::optional<u64> directory;  // as in `StoreOptions`
 };
 
 /// The batch in flight.
@@ -95,6 +98,8 @@ class Writer {
   /// Whether the disk completions through `up_to` make the batch in flight durable.
   /// `in_flight_batch()` stays valid until `complete_batch()` is called.
   [[nodiscard]] bool is_batch_synced(u64 up_to) const;
+  /// The record for LOG_END that names the batch in flight, if there is to be one.
+  [[nodiscard]] std::optional<LogEndRecord> log_end_record(std::optional<u64> directory) const;
   void complete_batch();
   /// Removes the entries at and after `from`.
   void truncate(LogIndex from, u64 ticket);
@@ -105,7 +110,9 @@ class Writer {
   void set_last_written_index(LogIndex index) { last_written_index_ = index; }
 
  private:
-  void write_batch(BatchHeader& header, const BatchBuffer::BatchPrefix& prefix, Output out);
+  void write_batch(const BatchContext& context, BatchHeader& header,
+                   const BatchBuffer::BatchPrefix& prefix, Output out);
+  std::optional<Write> encode_receipt(const BatchContext& context);
   [[nodiscard]] BatchHeader make_batch_header(const BatchContext& context) const;
   void record_derived_locations(const BatchHeader& header, const BatchBody& body);
 
@@ -121,10 +128,11 @@ class Writer {
   LogIndex last_written_index_;
   BatchBuffer batch_buffer_;  // changes waiting for the next group commit
   InFlightBatch in_flight_batch_;
-  std::vector<std::byte> bytes_;  // buffer of the batch in flight
+  std::vector<std::byte> bytes_;          // buffer of the batch in flight
+  std::vector<std::byte> receipt_bytes_;  // buffer of its record for LOG_END
   SNOWFLK_STATE(segment_, seed_, position_, sequence_, durable_, chain_, batch_body_bytes_max_,
                 payloads_offset_, last_was_sync_marker_, last_written_index_, batch_buffer_,
-                in_flight_batch_, bytes_);
+                in_flight_batch_, bytes_, SNOWFLK_NOT_STATE(receipt_bytes_));
 };
 
 }  // namespace snowflk::bitcask

@@ -316,6 +316,7 @@ std::optional<FileId> Recovery::find_missing_file() const {
 void Recovery::consume_bytes(Bytes bytes, Output out) {
   const bool buffers_whole_file = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
                                   step_ == RecoveryStep::log_end || step_ == RecoveryStep::tail ||
+                                  step_ == RecoveryStep::pending ||
                                   (step_ == RecoveryStep::segments && !scanning_);
   if (buffers_whole_file) {
     buffer_.insert(buffer_.end(), bytes.begin(), bytes.end());
@@ -373,6 +374,7 @@ void Recovery::on_end_of_file(Output out) {
       return read_next_segment(out);
     case RecoveryStep::unlisted: current_file_index_ += 1; return read_next_unlisted_segment(out);
     case RecoveryStep::tail: return verify_tail_payloads(out);
+    case RecoveryStep::pending: return append_pending_entries();
     case RecoveryStep::idle:
     case RecoveryStep::done:
     case RecoveryStep::refused:

@@ -1,8 +1,8 @@
 // Crash recovery: reads a data directory, and reports its contents or why it cannot be used.
 //
-// It reads, in bounded chunks: the metadata, the manifest, LOG_END, the segments, and the payloads
-// of the last batch if that is not proven durable. Torn writes are discarded. Corruption is
-// reported and never truncated away, because the affected entries may be committed. Records in
+// It reads, in bounded chunks: the metadata, the manifest, LOG_END, the segments, the payloads of
+// the last batch if that is not proven durable, and PENDING. Torn writes are discarded. Corruption
+// is reported and never truncated away, because the affected entries may be committed. Records in
 // compacted segments and merged files are not verified here, but when they are read.
 //
 // Recovery never writes, so tools can use it too. `Store` performs the writes needed at startup.
@@ -36,6 +36,7 @@ enum class RecoveryStep : u8 {
   segments,  // segments listed in the manifest
   unlisted,  // other segments, which must be empty
   tail,      // payloads that are not proven durable and will be rewritten
+  pending,   // entries of an embedded store that are in no batch yet
   done,
   refused,  // corruption was found
   failed,   // a disk error, or a directory that this node may not use
@@ -132,6 +133,8 @@ class Recovery {
   void on_segments_scanned(Output out);
   void read_tail_payloads(Output out);
   void verify_tail_payloads(Output out);
+  void read_pending_entries(Output out);
+  void append_pending_entries();
   void find_obsolete_files();
 
   StoreOptions options_;
@@ -164,6 +167,7 @@ class Recovery {
   std::vector<u64> unlisted_segments_;
   LogAnalysis analysis_;
   ReconstructedLog log_;
+  std::vector<std::byte> tail_payloads_;
   u64 next_segment_ = 1;
   std::vector<u64> obsolete_segments_;
   std::vector<u64> superseded_segments_;
@@ -175,8 +179,8 @@ class Recovery {
                 failed_read_attempts_, unreadable_slots_, buffer_, current_file_index_,
                 SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,
                 faulty_meta_files_mask_, manifest_, SNOWFLK_NOT_STATE(log_end_, scans_, scanner_),
-                scanning_, unlisted_segments_, SNOWFLK_NOT_STATE(analysis_, log_), next_segment_,
-                obsolete_segments_, superseded_segments_, unreferenced_files_);
+                scanning_, unlisted_segments_, SNOWFLK_NOT_STATE(analysis_, log_, tail_payloads_),
+                next_segment_, obsolete_segments_, superseded_segments_, unreferenced_files_);
 };
 
 }  // namespace snowflk::bitcask

@@ -5,6 +5,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
 #include "core/base/maybe.hpp"
+#include "core/bitcask/format/pending.hpp"
 #include "core/bitcask/recovery/recovery.hpp"
 
 namespace snowflk::bitcask {
@@ -185,12 +186,13 @@ void Recovery::read_tail_payloads(Output out) {
 }
 
 void Recovery::verify_tail_payloads(Output out) {
+  tail_payloads_ = std::exchange(buffer_, {});
   for (const TailEntry& entry : log_.tail) {
     const TailSource& source = log_.sources.front();
     const u64 end = entry.tail_payload_offset + entry.row.size;
-    const bool is_complete = end <= buffer_.size();
+    const bool is_complete = end <= tail_payloads_.size();
     if (is_complete) {
-      mask_payload(MutableBytes{buffer_}.subspan(entry.tail_payload_offset, entry.row.size),
+      mask_payload(MutableBytes{tail_payloads_}.subspan(entry.tail_payload_offset, entry.row.size),
                    source.segment, source.offset + entry.tail_payload_offset);
     }
     if (!is_complete || crc32c(tail_payload(entry)) != entry.row.crc) {
@@ -202,12 +204,29 @@ void Recovery::verify_tail_payloads(Output out) {
           out);
     }
   }
+  read_pending_entries(out);
+}
+
+void Recovery::read_pending_entries(Output out) {
+  const auto pending = newest_pending_file(files_);
+  step_ = pending ? RecoveryStep::pending : RecoveryStep::done;
+  if (pending) read(pending->file, 0, std::min(pending->size, kPendingBytesMax), out);
+}
+
+// The entries join the tail, so the recovery batch makes them durable.
+void Recovery::append_pending_entries() {
+  const u64 start = tail_payloads_.size();
+  for (const auto& [row, offset] : decode_pending(buffer_, meta_.term, log_.last_index())) {
+    log_.entries.push_back({.term = row.term, .size = row.size, .kind = row.kind});
+    log_.tail.push_back({.row = row, .tail_payload_offset = start + offset});
+  }
+  tail_payloads_.insert(tail_payloads_.end(), buffer_.begin(), buffer_.end());
   step_ = RecoveryStep::done;
 }
 
 Bytes Recovery::tail_payload(const TailEntry& entry) const {
-  SNOWFLK_ASSERT(entry.tail_payload_offset + entry.row.size <= buffer_.size());
-  return Bytes{buffer_}.subspan(entry.tail_payload_offset, entry.row.size);
+  SNOWFLK_ASSERT(entry.tail_payload_offset + entry.row.size <= tail_payloads_.size());
+  return Bytes{tail_payloads_}.subspan(entry.tail_payload_offset, entry.row.size);
 }
 
 }  // namespace snowflk::bitcask

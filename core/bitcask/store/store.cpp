@@ -115,14 +115,7 @@ void Store::on_batch_durable(u64 up_to, Output out) {
   cache_.set_durable(durable_index_);
   out.events.emplace_back(
       BatchDurable{.sequence = in_flight_batch.sequence, .last = durable_index_});
-  // A sync marker holds no data, so losing it alone must not count as corruption.
-  if (options_.directory && !in_flight_batch.is_sync_marker) {
-    log_end_.advance({.directory = *options_.directory,
-                      .batch = {writer_.segment().incarnation, in_flight_batch.sequence},
-                      .segment = writer_.segment().segment,
-                      .offset = in_flight_batch.offset,
-                      .seed = writer_.seed()});
-  }
+  if (const auto record = writer_.log_end_record(options_.directory)) log_end_.advance(*record);
   writer_.complete_batch();
   sync_marker_due_at_.reset();
   if (state_ == StoreState::opening) on_recovery_batch_durable(out);
@@ -144,6 +137,10 @@ void Store::become_ready(Output out) {
   durable_manifest_ = rotation_.manifest();
   completed_snapshot_count_ = snapshot() == LogIndex{} ? 0 : 1;
   report_repaired(FileKind::meta, recovery_.faulty_meta_files_mask(), out);
+  for (const FoundFile& found : recovery_.files()) {
+    // The recovery batch holds the pending entries now.
+    if (found.file.kind == FileKind::pending) rotation_.discard(found.file);
+  }
   recovery_ = Recovery{};
 }
 
@@ -292,7 +289,10 @@ void Store::write_recovery_batch(Output out) {
 // ---- Writing -----------------------------------------------------------------------------------
 
 BatchContext Store::batch_context(LogIndex commit) const {
-  return {.term = meta_.latest().term, .vote = meta_.latest().vote, .commit = commit};
+  return {.term = meta_.latest().term,
+          .vote = meta_.latest().vote,
+          .commit = commit,
+          .directory = options_.directory};
 }
 
 void Store::record_entry_locations() {

@@ -286,6 +286,8 @@ class Store {
   [[nodiscard]] bool is_log_idle() const { return !writer_.needs_sync_marker(); }
   /// The last batch that this process has synced, even if nothing on disk proves that yet.
   [[nodiscard]] BatchId synced() const;
+  /// The last entry whose batch has been issued to the disk.
+  [[nodiscard]] LogIndex last_written_index() const { return writer_.last_written_index(); }
   /// All entries of the log up to this one are durable.
   [[nodiscard]] LogIndex durable_index() const { return durable_index_; }
   /// The derived records made durable by the last on_done(). Valid until the next on_done().

@@ -1,8 +1,8 @@
 // An embedded key-value store: snowflk's storage engine, without a server or a cluster.
 //
 //   snowflk::Bitcask store{"data"};
-//   store.put("name", "value");
-//   store.sync();  // durable from here on
+//   store.put("name", "value");  // survives the end of the process
+//   store.sync();                // and now a power failure too
 //   std::optional<std::string> value = store.get("name");
 //
 // Values are appended to a log, and an in-memory index (24 bytes per key, plus the key) locates
@@ -10,7 +10,8 @@
 // incrementally within your calls; short-lived helper threads only wait for the disk.
 //
 // Thread safety: a Bitcask must be used by one thread at a time, even for reads. A directory can be
-// opened by one writer or by any number of readers.
+// opened by one writer or by any number of readers. After a fork(), the process that first
+// changes the store keeps it, and calls in the other one throw.
 //
 // Errors are thrown as BitcaskError. After a failed disk write or sync, reopen the store.
 //
@@ -66,29 +67,30 @@ class Bitcask {
     std::uint64_t bytes_ = 0;
   };
 
-  /// Opens the store in `directory`, creating it if necessary. After a crash, recovers everything
-  /// that was synced. Throws if the directory is in use or cannot be recovered.
+  /// Opens the store in `directory`, creating it if necessary. Only its owner may read it.
+  /// Recovers every change that had returned; after a power failure, at least those that were
+  /// synced. Throws if the directory is in use or cannot be recovered.
   explicit Bitcask(const std::string& directory);
   Bitcask(const std::string& directory, const Options& options);
-  /// Syncs and finishes any snapshot in progress. Ignores errors: call sync() first to see them.
+  /// Syncs and finishes any snapshot in progress. If that fails, the changes still survive the
+  /// process; call sync() first to know that they survive a power failure.
   ~Bitcask();
   Bitcask(const Bitcask&) = delete;
   Bitcask& operator=(const Bitcask&) = delete;
   Bitcask(Bitcask&&) noexcept;
   Bitcask& operator=(Bitcask&&) noexcept;
 
-  /// Returns the value, or nullopt if the key is absent. Sees all earlier writes, even unsynced
-  /// ones. Throws if the value is corrupt.
+  /// Returns the value, or nullopt if the key is absent or has expired. Sees all earlier writes,
+  /// even unsynced ones. Throws if the value is corrupt.
   [[nodiscard]] std::optional<std::string> get(std::string_view key);
-  /// Sets `key` (at most 64 KiB) to `value` (at most 1 MiB); throws if either is too large. The
-  /// write is buffered, and may be lost in a crash until sync() returns.
+  /// Sets `key` (at most 64 KiB) to `value` (at most 1 MiB). Once this returns, the change survives
+  /// the end of the process, but a power failure may undo it until sync() returns. Throws if the
+  /// key or value is too large, or if the change cannot be kept, as on a full disk.
   void put(std::string_view key, std::string_view value);
-  /// Deletes `key` if it exists. A crash may undo the deletion until sync() returns.
+  /// Deletes `key` if it exists, with the guarantees of put(). Works on a full disk.
   void erase(std::string_view key);
-  /// Blocks until all puts and erases are durable. The puts since the last sync() or erase() are
-  /// atomic if there are at most 16,384 and they total less than 1 MiB. fold(), size() and merge()
-  /// also sync. If this throws because the disk is full, some puts were dropped and must be
-  /// repeated.
+  /// Blocks until all puts and erases survive a power failure. They are not atomic as a group: use
+  /// write() for that. fold(), size() and merge() also sync.
   void sync();
   /// Syncs, then applies `batch` and blocks until it is durable. The batch is atomic, even after a
   /// crash or an error.

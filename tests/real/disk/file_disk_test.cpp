@@ -307,6 +307,23 @@ TEST_CASE("a file that waits for its sync stays open") {
   CHECK(written.expired());
 }
 
+TEST_CASE("a sync writes its receipt, unless a write to its file has failed") {
+  const bool write_fails = GENERATE(false, true);
+  const Place place;
+  const auto directory = Directory::open(place.path, false);
+  FileTable files{*directory};
+  for (const FileId file : {kSegment, kManifest}) {
+    REQUIRE(!files.perform(bitcask::Create{.file = file, .size = 0}));
+  }
+  const u64 offset = write_fails ? 1ULL << 63 : 0;
+  const auto failure =
+      files.perform(bitcask::Write{.file = kSegment, .offset = offset, .bytes = as_bytes("a")});
+  REQUIRE(failure.has_value() == write_fails);
+  const bitcask::Write receipt{.file = kManifest, .offset = 0, .bytes = as_bytes("r")};
+  REQUIRE(!files.perform(bitcask::Sync{.file = kSegment, .receipt = receipt}));
+  CHECK(std::filesystem::file_size(path_of(place.path, kManifest)) == (write_fails ? 0 : 1));
+}
+
 TEST_CASE("two servers never share a directory") {
   const Place place;
   const auto first = Directory::open(place.path, false);

@@ -177,6 +177,37 @@ TEST_CASE("a full disk refuses a whole batch, unless it only erases") {
   small_disk() = {};
 }
 
+TEST_CASE("on a full disk a put throws, and every put that has returned is kept") {
+  const std::size_t value_bytes = GENERATE(100U, 10'000U, 100'000U);
+  const bool is_closed = GENERATE(false, true);
+  CAPTURE(value_bytes, is_closed);
+  const Scratch scratch{quick_place()};
+  const Scratch crashed{quick_place()};
+  small_disk() = {.directory = scratch.path(), .bytes = 5 << 20};
+  const std::string value(value_bytes, 'v');
+  std::optional<Bitcask> store{std::in_place, scratch.path(), test::kSmall};
+  u64 kept = 0;
+  const auto fill = [&] {
+    for (; kept < 100'000; ++kept) store->put(std::to_string(kept), value);
+  };
+  CHECK_THROWS_WITH(fill(), "the disk is full: erase keys, or free disk space");
+  store->erase("0");
+  if (!is_closed) {
+    std::filesystem::copy(scratch.path(), crashed.path());
+    small_disk().directory = crashed.path();
+  }
+  store.reset();
+  store.emplace(small_disk().directory, test::kSmall);
+  CHECK(store->size() == kept - 1);
+  CHECK(store->get(std::to_string(kept - 1)) == value);
+
+  for (u64 key = 1; key < kept; ++key) store->erase(std::to_string(key));
+  store->merge();
+  store->put("again", value);
+  CHECK(store->size() == 1);
+  small_disk() = {};
+}
+
 TEST_CASE("a store that is closed on a full disk has a sync marker for its last batch") {
   const std::size_t blocks = GENERATE(range(1U, 20U));
   CAPTURE(blocks);

@@ -1,8 +1,10 @@
 // The storage engine inside a program: snowflk/bitcask.hpp.
 #include "snowflk/bitcask.hpp"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -211,9 +213,94 @@ TEST_CASE("after a fork, closing a store still protects the last batch of either
   CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall), Catch::Contains("damaged"));
 }
 
+TEST_CASE("after a fork, the first process to change a store keeps it") {
+  const Scratch scratch;
+  std::optional<Bitcask> store{std::in_place, scratch.path(), test::kSmall};
+  store->put("before", "1");
+  const pid_t child = ::fork();
+  REQUIRE(child >= 0);
+  if (child == 0) {
+    store->put("child", "2");
+    store->sync();
+    store->put("before", "3");
+    ::_exit(0);
+  }
+  REQUIRE(::waitpid(child, nullptr, 0) == child);
+  const auto refusal = Catch::Contains("another process has continued with the store");
+  CHECK_THROWS_WITH(store->put("parent", "4"), refusal);
+  CHECK_THROWS_WITH(store->get("before"), refusal);
+  CHECK_THROWS_WITH(store->sync(), refusal);
+  CHECK_THROWS_WITH(store->merge(), refusal);
+  store.reset();
+  store.emplace(scratch.path());
+  CHECK(content_of(*store) == Content{{"before", "3"}, {"child", "2"}});
+}
+
+TEST_CASE("a child that only closes a store with unsynced puts leaves it to its parent") {
+  const Scratch scratch;
+  const Scratch crashed;
+  std::optional<Bitcask> store{std::in_place, scratch.path(), test::kSmall};
+  store->put("before", "1");
+  const pid_t child = ::fork();
+  REQUIRE(child >= 0);
+  if (child == 0) {
+    store.reset();
+    ::_exit(0);
+  }
+  REQUIRE(::waitpid(child, nullptr, 0) == child);
+  store->put("after", "2");
+  std::filesystem::copy(scratch.path(), crashed.path());
+  Bitcask recovered{crashed.path(), test::kReading};
+  CHECK(content_of(recovered) == Content{{"after", "2"}, {"before", "1"}});
+}
+
+TEST_CASE("a store refuses changes during a fold") {
+  const Scratch scratch;
+  Bitcask store{scratch.path(), test::kSmall};
+  store.put("key", "1");
+  CHECK_THROWS_WITH(store.fold([&](std::string_view key, std::string_view) { store.erase(key); }),
+                    Catch::Contains("cannot change during fold()"));
+  store.put("later", "2");
+  CHECK(store.size() == 2);
+}
+
+TEST_CASE("only the owner may read the files of a store, whatever the umask") {
+  using std::filesystem::perms;
+  const Scratch scratch;
+  const std::string path = scratch.path() + "/store";
+  const mode_t old_mask = ::umask(0);
+  Bitcask store{path, test::kSmall};
+  store.put("key", "1");
+  store.merge();
+  ::umask(old_mask);
+  CHECK(std::filesystem::status(path).permissions() == perms::owner_all);
+  for (const auto& entry : std::filesystem::directory_iterator{path}) {
+    CAPTURE(entry.path());
+    CHECK(entry.status().permissions() == (perms::owner_read | perms::owner_write));
+  }
+}
+
+TEST_CASE("a store leaves the numbers of closed standard streams free") {
+  const Scratch scratch;
+  const pid_t child = ::fork();
+  REQUIRE(child >= 0);
+  if (child == 0) {
+    for (int fd = 0; fd < 3; ++fd) ::close(fd);
+    Bitcask store{scratch.path(), test::kSmall};
+    for (int i = 0; i < 100; ++i) store.put(std::to_string(i), std::string(5000, 'v'));
+    store.merge();
+    int open_streams = 0;
+    for (int fd = 0; fd < 3; ++fd) open_streams += ::fcntl(fd, F_GETFD) >= 0 ? 1 : 0;
+    ::_exit(open_streams);
+  }
+  int status = -1;
+  REQUIRE(::waitpid(child, &status, 0) == child);
+  CHECK(status == 0);
+}
+
 TEST_CASE("zeros in the last synced batch are damage, even if the store was never closed") {
   const int earlier_syncs = GENERATE(0, 3);
-  const std::string last(3000, 'v');
+  const std::string last(GENERATE(3000U, 100'000U), 'v');  // A thread syncs the larger one.
   const Scratch scratch;
   const Scratch crashed;
   Bitcask store{scratch.path(), test::kSmall};
@@ -222,11 +309,12 @@ TEST_CASE("zeros in the last synced batch are damage, even if the store was neve
     store.sync();
   }
   std::filesystem::copy(scratch.path(), crashed.path());
-  REQUIRE(test::overwrite(crashed.path(), last.substr(1000), std::string(16 << 10, '\0'), 512));
+  const std::string zeros(last.size() < 4096 ? 16 << 10 : 512, '\0');
+  REQUIRE(test::overwrite(crashed.path(), last.substr(1000), zeros, 512));
   CHECK_THROWS_WITH(Bitcask(crashed.path(), test::kSmall), Catch::Contains("damaged"));
 }
 
-TEST_CASE("what was synced survives the end of the process") {
+TEST_CASE("synced and unsynced puts survive the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
   const pid_t child = ::fork();
@@ -235,13 +323,13 @@ TEST_CASE("what was synced survives the end of the process") {
     Bitcask store{path};
     store.put("kept", "1");
     store.sync();
-    store.put("gathered", "2");
+    store.put("unsynced", "2");
     ::kill(::getpid(), SIGKILL);
   }
   int status = 0;
   REQUIRE(::waitpid(child, &status, 0) == child);
   Bitcask store{path};
-  CHECK(content_of(store) == Content{{"kept", "1"}});
+  CHECK(content_of(store) == Content{{"kept", "1"}, {"unsynced", "2"}});
 }
 
 TEST_CASE("an embedded store whose directory was removed syncs nothing") {

@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "real/os/fd.hpp"
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
@@ -126,6 +127,7 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
 }
 
 int run_command(const Target& target, Subcommands commands, int argc, char** argv) {
+  const real::StandardFdGuard guard;  // for every descriptor of the process, also of libraries
   // `Output` handles a closed pipe through EPIPE.
   std::signal(SIGPIPE, SIG_IGN);
   set_assert_handler(exit_on_assertion);

@@ -38,8 +38,10 @@ class RecordingStore : public testing::StoreRig {
     wait(Store::kSyncMarkerDelay);
     return disk.files();
   }
+  /// The newest record, apart from the receipt.
   LogEndRecord recorded() {
-    return decode_log_end(disk.bytes_of(kLogEndFile), kDirectory).newest().value();
+    const Bytes synced_slots = Bytes{disk.bytes_of(kLogEndFile)}.first(kLogEndReceiptOffset);
+    return decode_log_end(synced_slots, kDirectory).newest().value();
   }
   Files without_recorded_batch() {
     Files files = disk.files();
@@ -95,6 +97,36 @@ TEST_CASE("under load the end of the log is recorded once a second, and no batch
   CHECK(rig.recorded().batch == synced);
 }
 
+TEST_CASE("many batches within a second make the record due") {
+  RecordingStore rig;
+  const BatchId first = rig.recorded().batch;
+  rig.write(LogEndWriter::kBatchesPerUpdate - 1);
+  CHECK(rig.recorded().batch == first);
+  rig.write(1);
+  CHECK(rig.recorded().batch == rig.store.synced());
+}
+
+TEST_CASE("LOG_END names a batch when its sync returns, and leaves the synced slots alone") {
+  RecordingStore rig;
+  const auto before = decode_log_end(rig.disk.bytes_of(kLogEndFile), RecordingStore::kDirectory);
+  const auto named = [&] {
+    return decode_log_end(rig.disk.bytes_of(kLogEndFile), RecordingStore::kDirectory).newest();
+  };
+  rig.write(3);
+  const LogEndRecord last = named().value();
+  CHECK(last.batch == rig.store.synced());
+  CHECK(rig.recorded().batch == before.newest().value().batch);
+
+  rig.append("written, but not synced");
+  rig.flush();
+  rig.step(Lane::log);
+  CHECK(named().value().batch == last.batch);
+  auto files = rig.disk.files();
+  CHECK(RecordingStore{files}.is_ready());
+  RecordingStore::zero_from(files.at({FileKind::segment, last.segment}), last.offset);
+  CHECK(!RecordingStore{files}.is_ready());
+}
+
 TEST_CASE("a closing store takes no more entries, and records its last batch at once") {
   RecordingStore rig;
   rig.write(2);
@@ -114,6 +146,7 @@ TEST_CASE("a torn record leaves the previous one in force") {
   const u64 newest =
       1 - decode_log_end(files.at(kLogEndFile), RecordingStore::kDirectory).older_slot();
   files.at(kLogEndFile).at(newest * kLogEndSlotBytes + 32) ^= std::byte{0x40};
+  RecordingStore::zero_from(files.at(kLogEndFile), kLogEndReceiptOffset);
   CHECK(RecordingStore{files}.is_ready());
   RecordingStore::zero_from(files.at({FileKind::segment, previous.segment}), previous.offset);
   CHECK(!RecordingStore{files}.is_ready());
@@ -122,7 +155,9 @@ TEST_CASE("a torn record leaves the previous one in force") {
 TEST_CASE("a missing, short or garbled LOG_END is written again") {
   auto files = RecordingStore{}.write_and_idle(3);
   SECTION("missing") { files.erase(kLogEndFile); }
-  SECTION("another size") { files.at(kLogEndFile).resize(GENERATE(0U, 30U, 4100U, 20'000U)); }
+  SECTION("another size") {
+    files.at(kLogEndFile).resize(GENERATE(0U, 30U, 4100U, 8192U, 20'000U));
+  }
   SECTION("garbled") { files.at(kLogEndFile).assign(kLogEndBytes, std::byte{0xa5}); }
   RecordingStore restarted{files};
   REQUIRE(restarted.is_ready());

@@ -183,9 +183,17 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
       NodeProbeView::begin(trace, world, host.id, "restarts it with a damaged range of a file")};
   Prng prng{probe_seed, 3, 0};
   Disk& disk = isolated_node.disk();
-  isolated_node.crash(CrashKind::machine, Unsynced::drawn);
+  const u64 directory = full_node(host).directories().own();
+  const bool is_killed = probe_seed % 2 == 0 && disk.recorded_log_end(directory).has_value();
+  isolated_node.crash(is_killed ? CrashKind::process : CrashKind::machine, Unsynced::drawn);
   const auto range = disk.draw_range_to_damage(prng);
-  if (!range || !disk.is_detectable(*range, full_node(host).directories().own())) {
+  if (!range) return std::nullopt;
+  // Only a power loss excuses a node for missing the loss of a batch that it knew to be durable.
+  const bitcask::LogEndRecord& last = full_node(host).store().log_end().latest();
+  const bool hits_durable_batch =
+      range->file.kind == bitcask::FileKind::segment &&
+      std::pair{range->file.number, range->offset} <= std::pair{last.segment, last.offset};
+  if (!(is_killed && hits_durable_batch) && !disk.is_detectable(*range, directory)) {
     return std::nullopt;
   }
   expectations.checked.note("damage_is_noticed");

@@ -27,6 +27,21 @@ std::optional<SkipReason> log_end_skip_reason(const Disk& disk) {
   return std::nullopt;
 }
 
+/// Checks that LOG_END would name the batch `sequence` if the process were killed now.
+Finding check_receipt(const Host& host, const StepView& view, u64 sequence) {
+  const node::Node& node = full_node(host);
+  const u64 directory = node.directories().own();
+  const auto cached = host.disk.recorded_log_end(directory, CrashKind::process);
+  const bool is_named = cached && cached->batch >= bitcask::BatchId{node.incarnation(), sequence};
+  if (is_named || !host.disk.recorded_log_end(directory)) return std::nullopt;  // or no file yet
+  if (const auto why = log_end_skip_reason(host.disk)) return view.skip("log_end_recorded", *why);
+  return violation_of("log_end_recorded",
+                      fmt::format("node {} relies on its batch {} at {}, but has not written that "
+                                  "to its LOG_END file: if the process is killed now, the loss of "
+                                  "the batch would pass for a torn write",
+                                  host.id.value, sequence, text_of(view.at)));
+}
+
 }  // namespace
 
 void LogEndRecorded::Progress::track_batches(const StepView& view) {
@@ -57,7 +72,11 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
     progress.written_batch = progress.durable_batch = progress.unrecorded_batch = 0;
     return std::nullopt;
   }
+  const u64 durable_before = progress.durable_batch;
   progress.track_batches(view);
+  if (progress.durable_batch != durable_before) {
+    if (auto finding = check_receipt(host, view, progress.durable_batch)) return finding;
+  }
   if (progress.unrecorded_batch == 0) return std::nullopt;
   const bool must_be_current = shuts_down || node.store().is_log_idle();
   if (!must_be_current && view.clock < progress.unrecorded_since + kLogEndLagMax) {

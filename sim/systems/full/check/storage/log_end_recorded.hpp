@@ -1,9 +1,10 @@
-// Checks that LOG_END keeps up with the log: within a second under load, and completely when the
-// node is idle or has shut down.
+// Checks that LOG_END keeps up with the log. In the page cache it names each batch as soon as that
+// is durable. On the disk it does so within a second under load, and when the node is idle or has
+// shut down.
 //
-// Checks only while no disk operation is in flight, so a slow disk causes no false alarm. Does not
-// verify that the recorded position is correct: a wrong one surfaces as a false corruption report
-// at a later restart.
+// The latter is checked only while no disk operation is in flight, so a slow disk causes no false
+// alarm. Does not verify that the recorded position is correct: a wrong one surfaces as a false
+// corruption report at a later restart.
 #pragma once
 
 #include <map>
