@@ -88,21 +88,23 @@ constexpr Overloaded kIgnoredWhileRunning{
     [](const wire::TypeVersion&) {},
 };
 
+void Parts::on_append_entries(const Context& context, NodeId from,
+                              const wire::AppendEntriesView& view) {
+  requests_.on_leader_contact();
+  const bool outruns_final_snapshot =
+      takes_final_snapshot_ && view.message.prev_log_index + view.size() > store_.last_index();
+  const bool has_capacity =
+      !outruns_final_snapshot &&
+      disk_.accepts_entries(context, view.message.entry_count, view.payloads().size());
+  replicator_.on_append_entries(context.now, *raft_, membership_, from, view, has_capacity);
+  handle_raft_output(context, &view);
+}
+
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
   SNOWFLK_ASSERT(phase_ == Phase::running && from != options_.self);
   LogClock& clock = replicator_.clock();
   const Overloaded route{
-      [&](const wire::AppendEntriesView& view) {
-        requests_.on_leader_contact();
-        const bool outruns_final_snapshot =
-            takes_final_snapshot_ &&
-            view.message.prev_log_index + view.size() > store_.last_index();
-        const bool has_capacity =
-            !outruns_final_snapshot &&
-            disk_.accepts_entries(context, view.message.entry_count, view.payloads().size());
-        replicator_.on_append_entries(context.now, *raft_, membership_, from, view, has_capacity);
-        handle_raft_output(context, &view);
-      },
+      [&](const wire::AppendEntriesView& view) { on_append_entries(context, from, view); },
       [&](const wire::Forward& forward) {
         requests_.on_forward(request_dependencies(context), from, forward);
       },

@@ -56,6 +56,7 @@ class Parts {
   void on(const Context& context, const FrameReceived& input);
   void on_directory_handshake(const Context& context, const PeerHandshake& peer_message, bool asks);
   void on_message(const Context& context, NodeId from, const wire::Body& body);
+  void on_append_entries(const Context& context, NodeId from, const wire::AppendEntriesView& view);
   void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
   void on_repair_request(const Context& context, NodeId from, const wire::Repair& request);
   void on_value_reply(const Context& context, NodeId from, const wire::ValueReply& reply);

@@ -54,8 +54,7 @@ struct ValueReply {
   static constexpr u16 kMinProtocolVersion = 7;
   LogIndex index{};  // echoed from the request, as is `key`
   Bytes key{};
-  bool is_known =
-      false;  // the sender knows the key's state at `index`; otherwise the rest is unset
+  bool is_known = false;  // the sender knows the key's state at `index`; else the rest is unset
   bool exists = false;
   WallTime expiry{};  // 0: none
   Bytes value{};

@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <fstream>
 
+#include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
 
 namespace snowflk::real {
@@ -36,7 +36,9 @@ Result<void> copy_files(const Directory& directory, std::span<const bitcask::Fou
   for (const char* name : {kTypeFile, kProtectionFile}) {
     if (fs::exists(source / name)) fs::copy_file(source / name, target / name);
   }
-  const std::ofstream marker{target / kBackupMarkerFile};
+  const Fd marker{
+      ::open((target / kBackupMarkerFile).c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, kFileMode)};
+  if (!marker.open()) return fail_errno("write " + (target / kBackupMarkerFile).string());
   for (const fs::directory_entry& entry : fs::directory_iterator{target}) {
     if (auto synced = sync_path(entry.path()); !synced) return synced;
   }

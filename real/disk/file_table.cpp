@@ -187,8 +187,8 @@ FileTable::OpenFile* FileTable::get_or_open(bitcask::FileId file, int flags) {
   if (cached == open_files_.end()) {
     if (open_files_.size() >= open_files_max_) evict_one();
     const std::string name = bitcask::file_name(file);
+    const StandardFdGuard guard;
     const auto try_to_open = [&] {
-      const StandardFdGuard guard;
       return Fd{
           ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode)};
     };

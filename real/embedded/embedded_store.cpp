@@ -144,7 +144,12 @@ Bitcask::Bitcask(const std::string& directory, const Options& options)
     : state_(std::make_unique<State>(directory, options)) {}
 
 Bitcask::~Bitcask() {
-  if (state_ && !state_->driver.is_read_only()) state_->writes.close();
+  if (!state_ || state_->driver.is_read_only()) return;
+  try {
+    state_->writes.close();
+  } catch (const std::exception&) {
+    state_.reset();  // A caller who wants errors calls sync() first.
+  }
 }
 
 Bitcask::Bitcask(Bitcask&&) noexcept = default;
@@ -197,8 +202,9 @@ std::optional<std::string> Bitcask::get(std::string_view key) {
     return std::string{as_text(*change->value)};
   }
   const bitcask::KeyLookup found = state_->records().find(as_bytes(key));
-  if (found.where == bitcask::KeyLookup::Where::absent || state_->has_expired(as_bytes(key)))
+  if (found.where == bitcask::KeyLookup::Where::absent || state_->has_expired(as_bytes(key))) {
     return std::nullopt;
+  }
   if (const auto value = state_->value_of(found)) return std::string{*value};
   state_->trigger_corruption_check(key);
   throw corrupt_value_error(key, found.location);

@@ -2,7 +2,7 @@
 
 #include <sys/mman.h>
 
-#include <new>
+#include <atomic>
 
 #include "real/embedded/background_task.hpp"
 #include "real/os/fd.hpp"
@@ -21,20 +21,20 @@ ForkGuard::ForkGuard() : fork_count_at_claim_(fork_count()) {
   void* const page = ::mmap(nullptr, sizeof *shared_claim_count_, PROT_READ | PROT_WRITE,
                             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (page == MAP_FAILED) throw BitcaskError{system_failure("map a page of memory").text};
-  shared_claim_count_ = new (page) std::atomic<u64>{0};
+  shared_claim_count_ = static_cast<u64*>(page);  // A new page holds zeros.
 }
 
 ForkGuard::~ForkGuard() { ::munmap(shared_claim_count_, sizeof *shared_claim_count_); }
 
 void ForkGuard::check() const {
-  if (*shared_claim_count_ != claim_count_) throw BitcaskError{kClaimedText};
+  if (std::atomic_ref{*shared_claim_count_} != claim_count_) throw BitcaskError{kClaimedText};
 }
 
 void ForkGuard::claim() {
   const u64 forks = fork_count();
   if (forks == fork_count_at_claim_) return;
   u64 expected = claim_count_;
-  if (!shared_claim_count_->compare_exchange_strong(expected, claim_count_ + 1)) {
+  if (!std::atomic_ref{*shared_claim_count_}.compare_exchange_strong(expected, claim_count_ + 1)) {
     throw BitcaskError{kClaimedText};
   }
   claim_count_ += 1;

@@ -2,8 +2,6 @@
 // The other one holds an outdated copy of the store's memory, and would overwrite the log.
 #pragma once
 
-#include <atomic>
-
 #include "core/base/types.hpp"
 
 namespace snowflk::real {
@@ -23,7 +21,7 @@ class ForkGuard {
   [[nodiscard]] bool is_claimed() const;
 
  private:
-  std::atomic<u64>* shared_claim_count_ = nullptr;  // in memory that a fork() does not copy
+  u64* shared_claim_count_ = nullptr;  // in memory that a fork() does not copy
   u64 claim_count_ = 0;
   u64 fork_count_at_claim_;
 };

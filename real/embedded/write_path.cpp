@@ -35,7 +35,6 @@ WritePath::WritePath(InlineDriver& driver)
 
 void WritePath::add(const WriteBuffer::Change& change) {
   fork_guard_.claim();
-  driver_.throw_if_failed();
   finish_submission();
   WriteBuffer::encode(change, change_command_);
   if (try_to_buffer(change)) return;
@@ -51,7 +50,8 @@ void WritePath::add(const WriteBuffer::Change& change) {
 bool WritePath::try_to_buffer(const WriteBuffer::Change& change) {
   const node::Node& node = driver_.node();
   const bitcask::Store& store = node.store();
-  if (change.value && node.is_full()) return false;
+  driver_.throw_if_failed();
+  if (node.raft() == nullptr || (change.value && node.is_full())) return false;
   if (!store.can_append(buffer_.bytes() + change_command_.size())) return false;
   if (buffer_.empty()) {
     // Earlier releases would ignore the file. They refuse a directory in the newest format.
@@ -89,8 +89,12 @@ void WritePath::submit(Bytes command, bool is_buffer) {
 /// Follows the submitted command. This is called before each disk operation, so PENDING learns of
 /// the node's own entries, such as one that expires keys, before they are written.
 bool WritePath::has_reached_segment() {
-  const raft::Log& log = driver_.node().raft()->log();
+  driver_.throw_if_failed();
+  const raft::Raft* const raft = driver_.node().raft();
   LogIndex& preceding = submitted_->preceding_index;
+  // A node that repairs itself stops, and may compact its log. Its reply then ends the wait.
+  if (raft == nullptr || preceding.next() < raft->log().first_index()) return false;
+  const raft::Log& log = raft->log();
   while (preceding < log.last_index() &&
          log.entry(preceding.next()).kind != raft::EntryKind::command) {
     preceding = preceding.next();
@@ -112,8 +116,9 @@ void WritePath::finish_submission() {
     return;
   }
   // PENDING is left as it is, so the next recovery finds the changes.
-  if (finished.is_buffer)
+  if (finished.is_buffer) {
     driver_.halt(store_error(error).what() + std::string{"; reopen the store"});
+  }
   driver_.throw_if_failed();
   throw store_error(error);
 }
@@ -136,8 +141,9 @@ void WritePath::take_over() {
 
 void WritePath::execute(Bytes command) {
   take_over();
-  if (driver_.node().is_full())
+  if (driver_.node().is_full()) {
     driver_.run_maintenance(monotonic_now());  // Space may be free again.
+  }
   submit(command, false);
   flush();
 }
@@ -151,6 +157,7 @@ void WritePath::execute_read(Bytes command) {
 
 std::optional<WriteBuffer::Change> WritePath::find(Bytes key) {
   fork_guard_.check();
+  driver_.throw_if_failed();
   if (const auto change = buffer_.find(key)) return change;
   if (submitted_ || !is_answered()) flush();
   return std::nullopt;

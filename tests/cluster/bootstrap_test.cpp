@@ -42,8 +42,9 @@ TEST_CASE("a second cluster stops when it meets the first, even if it has grown 
   for (const u32 id : {1U, 2U, 3U}) cluster.kill(id);
   std::filesystem::remove_all(cluster.node(1).data);
   cluster.found();
-  for (int count = 0; count < 30; ++count)
+  for (int count = 0; count < 30; ++count) {
     REQUIRE(answers(cluster.node(1), {"SET", "k", "v"}, "OK"));
+  }
   // The second cluster either reuses the id of an original member, or lists none of them.
   const std::string id = GENERATE("2", "9");
   cluster.start(4, {"--join", cluster.at(1), "--node-id", id});

@@ -72,8 +72,9 @@ TEST_CASE("a server that starts without standard streams keeps nothing in their 
   server.start({"--bootstrap"}, {"/bin/sh", "-c", R"(exec "$0" "$@" <&- >&- 2>&-)"});
   REQUIRE(server.serves());
   const std::string descriptors = "/proc/" + std::to_string(server.node().process->id()) + "/fd/";
-  for (const char* fd : {"0", "1", "2"})
+  for (const char* fd : {"0", "1", "2"}) {
     CHECK(std::filesystem::read_symlink(descriptors + fd) == "/");
+  }
   server.stop();
 }
 

@@ -121,9 +121,9 @@ TEST_CASE("a call ends with the result or with the error of the type, and none o
   Nodes nodes{1};
   nodes.configs[0].sessions = 1;
   SheetNode& node = nodes.start(0);
-  CHECK(error_in(node.submit(Refuse{"no"})) == "CommandError: ERR no");
-  CHECK(error_in(node.submit(Refuse{"BUSY now"})) == "CommandError: ERR BUSY now");
-  CHECK(error_in(node.submit(Refuse{"NOSESSION x"})) == "CommandError: ERR NOSESSION x");
+  CHECK(error_in(node.submit(Refuse{"no"})) == "CommandError: FAILED no");
+  CHECK(error_in(node.submit(Refuse{"BUSY now"})) == "CommandError: FAILED BUSY now");
+  CHECK(error_in(node.submit(Refuse{"NOSESSION x"})) == "CommandError: FAILED NOSESSION x");
   CHECK_THAT(error_in(node.submit(Mark{0, std::string(2 << 20, 'x')})),
              Contains("CommandError: ERR command is too large"));
 
@@ -147,10 +147,11 @@ TEST_CASE("a call ends with the result or with the error of the type, and none o
         "Unavailable: the node has stopped");
   CHECK(thrown_by([&] { node.transfer(); }) == "Unavailable: the node has stopped");
 
-  // Without a snapshot, a restart reports all entries to the callback again.
+  // The stop has taken a snapshot, so a restart skips the entries.
   nodes.start(0).read(Marks{}).get();
   nodes[0].stop();
-  CHECK(nodes.witnesses[0]->told().marks == done);
+  CHECK(nodes.witnesses[0]->told().marks.empty());
+  CHECK(nodes.witnesses[0]->told().skipped > done.size());
 }
 
 TEST_CASE("a submit takes a new session if the cluster has dropped its own") {

@@ -3,6 +3,8 @@
 #include <deque>
 #include <filesystem>
 
+#include "core/typed/typed_service.hpp"
+#include "real/admin/directory_copy.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/nodes.hpp"
 
@@ -41,10 +43,14 @@ TEST_CASE("an outvoted node keeps its files as a backup before it is rebuilt") {
     if (std::filesystem::exists(path)) copies.push_back(path);
   }
   REQUIRE(copies.size() == 1);
-  const std::string restore = program() + " restore " + copies[0] + " " + directory.path() +
-                              "/restored --node-id 1 --members 1 --allow-diverged --cluster-id " +
-                              std::to_string(configs[0].cluster_id + 1);
-  CHECK(std::system(restore.c_str()) == 0);
+  auto source = CopySource::open(copies[0], &type_of<Fees>());
+  REQUIRE(source);
+  CHECK(source->may_have_diverged());
+  const auto service = typed::make_service(type_of<Fees>());
+  const RestoreTarget target{.identity = {.cluster = {configs[0].cluster_id + 1}, .node = {1}},
+                             .members = {NodeId{1}},
+                             .type = service.get()};
+  CHECK(copy_directory(*source, directory.path() + "/restored", target));
 }
 
 }  // namespace

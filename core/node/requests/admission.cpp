@@ -103,6 +103,23 @@ Requests::AdmitResult Requests::admit_read(const Context& context, const Origin&
   return AdmitResult::done;
 }
 
+Requests::AdmitResult Requests::admit_forced_upgrade(const Dependencies& deps, const Origin& origin,
+                                                     Bytes command,
+                                                     const machine::AdminCommand& give_up) {
+  const Context& context = deps.context;
+  if (const auto rejection =
+          deps.membership.validate_forced_upgrade(context.options.version, give_up)) {
+    context.refuse(origin, *rejection);
+    return AdmitResult::done;
+  }
+  // The version entry performs the upgrade, and the command entry produces the client's reply.
+  // Check for space first, so that both are appended together.
+  if (const auto early_result = apply_backpressure(deps, origin, command)) return *early_result;
+  propose_version(deps, context.options.version);
+  propose(deps, origin, raft::EntryKind::command, command);
+  return AdmitResult::done;
+}
+
 Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const Origin& origin,
                                                 Bytes command,
                                                 const machine::CommandInfo& command_info) {
@@ -128,15 +145,7 @@ Requests::AdmitResult Requests::admit_as_leader(const Dependencies& deps, const 
   }
   using Kind = machine::AdminCommand::Kind;
   if (command_info.admin_command && command_info.admin_command->kind == Kind::give_up) {
-    const auto rejection =
-        membership.validate_forced_upgrade(context.options.version, *command_info.admin_command);
-    if (rejection) return refuse(*rejection);
-    // The version entry performs the upgrade, and the command entry produces the client's reply.
-    // Check for space first, so that both are appended together.
-    if (const auto early_result = apply_backpressure(deps, origin, command)) return *early_result;
-    propose_version(deps, context.options.version);
-    propose(deps, origin, raft::EntryKind::command, command);
-    return AdmitResult::done;
+    return admit_forced_upgrade(deps, origin, command, *command_info.admin_command);
   }
   if (!membership.is_version_active(*context.raft, command_info.since)) {
     // If all members support the version, its activation is about to commit.

@@ -120,6 +120,8 @@ class Requests {
                          LogIndex awaited_entry_index = {});
   AdmitResult admit_as_leader(const Dependencies& deps, const Origin& origin, Bytes command,
                               const machine::CommandInfo& command_info);
+  AdmitResult admit_forced_upgrade(const Dependencies& deps, const Origin& origin, Bytes command,
+                                   const machine::AdminCommand& give_up);
   std::optional<AdmitResult> verify_input_values(const Context& context, const Origin& origin,
                                                  std::span<const Bytes> keys);
   std::optional<AdmitResult> apply_backpressure(const Dependencies& deps, const Origin& origin,

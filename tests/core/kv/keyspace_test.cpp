@@ -217,7 +217,7 @@ TEST_CASE("what depends on a damaged value is marked, and never guessed") {
   db("MSET a 1 b 1 c 1 d 1");
   const std::string watched = db.watch("c");
   for (const char* key : {"a", "b", "c"}) db.damage(key);
-  CHECK(db("DELIFEQ a 1").starts_with("FAILED outcome unknown"));
+  CHECK(db("DELIFEQ a 1").starts_with("ERR outcome unknown"));
   CHECK(db.machine().required_keys(command_of({"MSETNX", "a", "2", "e", "2"})).size() == 1);
   db("MSETNX a 2 e 2");
   db("RENAME b f");

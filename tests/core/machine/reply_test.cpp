@@ -59,6 +59,7 @@ TEST_CASE("the error of a command that was executed never begins like an error o
     CHECK(written(ErrorKind::unknown, text) == "-" + text + "\r\n");
   }
   CHECK(written(ErrorKind::command, "WRONGTYPE x") == "-WRONGTYPE x\r\n");
+  CHECK(written(ErrorKind::unknown, "ERR outcome unknown") == "-FAILED outcome unknown\r\n");
 }
 
 TEST_CASE("an error is decoded with its kind") {
