@@ -120,8 +120,9 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
 }
 
 TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has every key") {
-  ArchivedCluster cluster{GENERATE("format1_store", "format2_store", "format3_store"), "snowflk",
-                          GENERATE(false, true)};
+  ArchivedCluster cluster{
+      GENERATE("format1_store", "format2_store", "format3_store", "format3_log_end_store"),
+      "snowflk", GENERATE(false, true)};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -140,7 +141,7 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
 }
 
 TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold") {
-  ArchivedCluster cluster{GENERATE("format2_store", "format3_store")};
+  ArchivedCluster cluster{GENERATE("format2_store", "format3_store", "format3_log_end_store")};
   std::string token;
   std::ifstream{cluster.data(1) + "/../token"} >> token;
   CHECK(cluster.ask(1, {"EXPIRETIME", "key:3"}).integer == 4'000'000'000);
@@ -151,8 +152,9 @@ TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold
 }
 
 TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
-  ArchivedCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks",
-                          GENERATE(false, true)};
+  ArchivedCluster cluster{
+      GENERATE("format1_type", "format2_type", "format3_type", "format3_log_end_type"), "locks",
+      GENERATE(false, true)};
   // Locking a held lock returns its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);
@@ -164,7 +166,9 @@ TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
 
 TEST_CASE("disk formats 1 to 3: an embedded store has every key") {
   const TemporaryDirectory directory;
-  unpack(GENERATE("format1_embedded", "format2_embedded", "format3_embedded"), directory);
+  unpack(GENERATE("format1_embedded", "format2_embedded", "format3_embedded",
+                  "format3_log_end_embedded"),
+         directory);
   std::map<std::string, std::string> expected;
   for (int key = 1; key <= kKeys; ++key) {
     if (!value_of(key).empty()) expected["key:" + std::to_string(key)] = value_of(key);

@@ -96,7 +96,7 @@ resolves() {  # resolves FILE[#ANCHOR]
 
 links() {
   local page link target
-  find README.md docs tests/mutants -name '*.md' | while read -r page; do
+  find README.md CHANGELOG.md docs tests/mutants -name '*.md' | while read -r page; do
     prose "$page" | sed 's/`[^`]*`//g' | grep -oP '\]\(\K[^) ]+|\b(src|srcset|href)="\K[^"]+' |
       grep -vE '^[a-z]+:' | sort -u | while read -r link; do
       target=$(dirname "$page")/$link
