@@ -15,7 +15,13 @@ form=$3
 work=$(mktemp -d)
 declare -A machines nodes variables
 writers=()
-trap 'touch stop; kill -9 "${nodes[@]}" "${machines[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
+end() {
+  touch "$work/stop"
+  kill -9 "${nodes[@]}" "${machines[@]}"
+  wait
+  rm -rf "$work"
+}
+trap 'end 2>/dev/null' EXIT
 cd "$work" || exit 1
 
 fail() { echo "runbook_upgrade: $*" >&2; tail -n 10 ./*.log >&2; exit 1; }
