@@ -119,7 +119,8 @@ std::string values_label(const Command& command, const Model& model, bool with_n
 std::string mismatch_label(const Command& command, std::string_view expected,
                            std::string_view actual) {
   std::string key;
-  if (expected.starts_with('*') && actual.starts_with('*')) {
+  const bool has_item_per_key = command.verb == Verb::mget || command.verb == Verb::txn;
+  if (has_item_per_key && expected.starts_with('*') && actual.starts_with('*')) {
     const auto expected_items = split_resp_array(expected);
     const auto found = split_resp_array(actual);
     const auto [expected_item, other] = std::ranges::mismatch(expected_items, found);

@@ -175,4 +175,10 @@ TEST_CASE("two different replies never look the same in the HTML report") {
             "\" from byte 13 on");
 }
 
+TEST_CASE("the HTML report names no key for the items of KEYS") {
+  const std::vector<std::string_view> words{"KEYS", "*"};
+  CHECK(page::mismatch_label(*parse_command(words), "*1\r\n$1\r\na\r\n", "*1\r\n$1\r\nb\r\n") ==
+        "expected [a], got [b]");
+}
+
 }  // namespace snowflk::sim
