@@ -124,7 +124,7 @@ class BufferedKeys final : public Keyspace {
 /// detected because a key that existed is now absent.
 WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
                                        const machine::Query& state, const WatchTable& watches,
-                                       LogIndex applied) {
+                                       LogIndex applied, bool checks_epochs) {
   WatchTable::Changed combined_result = WatchTable::Changed::no;
   for (const CommandView& part : parts) {
     if (part.op() != Op::unchanged) continue;
@@ -132,7 +132,7 @@ WatchTable::Changed check_watched_keys(std::span<const CommandView> parts,
     const WatchToken token = WatchToken::of(part.operand());
     if (token.index > applied) return WatchTable::Changed::yes;  // not issued by this cluster
     // The token may have seen writes that a restore has undone.
-    if (machine::epoch_of(token.index) < machine::epoch_of(applied)) {
+    if (checks_epochs && machine::epoch_of(token.index) < machine::epoch_of(applied)) {
       return WatchTable::Changed::yes;
     }
     if (token.existed && !state.has(key)) return WatchTable::Changed::yes;
@@ -183,7 +183,8 @@ machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine
                                      WatchTable& watches) {
   using machine::ApplyStatus;
   const WatchTable::Changed changed =
-      check_watched_keys(parts, state, watches, state.index().previous());
+      check_watched_keys(parts, state, watches, state.index().previous(),
+                         state.protocol_version() >= machine::kEpochsMinVersion);
   if (changed == WatchTable::Changed::yes) {
     state.reply.nil_array();
     return ApplyStatus::done;
@@ -213,7 +214,7 @@ machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine
 machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
                                       const machine::Query& state, const WatchTable& watches) {
   using machine::ApplyStatus;
-  if (check_watched_keys(parts, state, watches, state.index()) != WatchTable::Changed::no) {
+  if (check_watched_keys(parts, state, watches, state.index(), true) != WatchTable::Changed::no) {
     state.reply.nil_array();
     return ApplyStatus::done;
   }

@@ -6,6 +6,8 @@
 
 namespace snowflk::machine {
 
+/// apply() ignores epochs before this protocol version, which a restore activates.
+inline constexpr u16 kEpochsMinVersion = 7;
 inline constexpr u64 kEpochIndexBits = 40;
 /// Indexes stay below 2^52 and WATCH tokens below 2^53, because some clients store them in doubles.
 inline constexpr u64 kEpochCount = u64{1} << (52 - kEpochIndexBits);

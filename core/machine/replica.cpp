@@ -74,8 +74,8 @@ ApplyStatus Replica::run(const EntryMetadata& head, Bytes command, u16 version, 
 ApplyStatus Replica::run_node_command(const EntryMetadata& head, const NodeCommand& node_request,
                                       Change& change) {
   if (node_request.op == NodeOp::open_session) {
-    change.reply.integer(
-        static_cast<i64>(sessions_.open(node_request.bounds, head.index, head.time)));
+    change.reply.integer(static_cast<i64>(
+        sessions_.open(node_request.bounds, head.index, head.time, head.protocol_version)));
   } else if (node_request.op == NodeOp::close_session) {
     change.reply.integer(sessions_.close(node_request.subject, head.time) ? 1 : 0);
   } else if (node_request.op == NodeOp::set_clock_lead) {

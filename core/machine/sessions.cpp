@@ -27,9 +27,11 @@ struct SavedSession {
 
 /// After the first epoch, the index is too long to add the timestamp and stay below 2^53, so the id
 /// is a hash of both. The timestamp separates clusters that were restored into the same epoch.
-u64 session_id_of(LogIndex index, WallTime time) {
+u64 session_id_of(LogIndex index, WallTime time, u16 version) {
   const auto ms = static_cast<u64>(time.value);
-  if (epoch_of(index) != 0) return u64{1} << 52 | mix64(index.value ^ mix64(ms)) >> 13;
+  if (version >= kEpochsMinVersion && epoch_of(index) != 0) {
+    return u64{1} << 52 | mix64(index.value ^ mix64(ms)) >> 13;
+  }
   return index.value << kSessionIdTimestampBits | (ms & ((1U << kSessionIdTimestampBits) - 1));
 }
 
@@ -53,11 +55,11 @@ void Sessions::drop_if(Predicate predicate) {
   for (const Session& session : sessions_) bytes_ += session.reply.size();
 }
 
-u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
+u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time, u16 version) {
   // Expire under the old limits first, so that a longer idle timeout cannot revive a session.
   drop_if([&](const Session& session) { return has_expired(session, time); });
   bounds_ = bounds;
-  u64 id = session_id_of(index, time);
+  u64 id = session_id_of(index, time, version);
   while (index_of(id) != sessions_.size()) id += 1;
   sessions_.insert(std::ranges::lower_bound(sessions_, id, {}, &Session::id),
                    {.id = id, .used_in = index, .used_at = time});

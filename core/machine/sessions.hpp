@@ -28,8 +28,9 @@ class Sessions {
     expired,
   };
 
-  /// Opens a session and returns its id. `index` and `time` are those of the log entry.
-  u64 open(const SessionBounds& bounds, LogIndex index, WallTime time);
+  /// Opens a session and returns its id. `index`, `time` and the protocol `version` are those of
+  /// the log entry.
+  u64 open(const SessionBounds& bounds, LogIndex index, WallTime time, u16 version);
   /// Closes the session. Returns false if it is unknown or had expired.
   bool close(u64 session, WallTime time);
 

@@ -1,6 +1,7 @@
 // The session table: duplicate detection, expiry, limits and snapshot encoding.
 #include "core/machine/sessions.hpp"
 
+#include "core/machine/index_epoch.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::machine {
@@ -15,9 +16,9 @@ struct SessionLog {
   LogIndex index{};
   WallTime time{1000};
 
-  u64 open() {
+  u64 open(u16 version = kEpochsMinVersion) {
     index = index.next();
-    return sessions.open(bounds, index, time);
+    return sessions.open(bounds, index, time, version);
   }
   void record(u64 session, u64 sequence, std::string_view reply) {
     index = index.next();
@@ -44,6 +45,16 @@ TEST_CASE("a session knows its last call, and no call before it runs") {
   CHECK_FALSE(log.sessions.close(id, log.time));
   CHECK(log.classify(id, 2) == Verdict::expired);
   CHECK(log.sessions.bytes() == 0);
+}
+
+TEST_CASE("session ids of a later epoch are below 2^53, from the version that has epochs") {
+  SessionLog log{.index = first_index_of_epoch(1)};
+  const u64 old_id = log.open(kEpochsMinVersion - 1);
+  CHECK(old_id >> 16 == log.index.value);
+  const u64 id = log.open();
+  CHECK(id < u64{1} << 53);
+  CHECK(log.classify(old_id) == Verdict::is_new);
+  CHECK(log.classify(id) == Verdict::is_new);
 }
 
 TEST_CASE("an idle session expires by log time, and no later bound revives it") {
