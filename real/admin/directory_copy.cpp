@@ -12,6 +12,7 @@
 #include "core/bitcask/format/merged_file.hpp"
 #include "core/bitcask/format/pending.hpp"
 #include "core/kv/service.hpp"
+#include "real/admin/backup_marker.hpp"
 #include "real/admin/log_replay.hpp"
 #include "real/admin/restore_epoch.hpp"
 #include "real/admin/snapshot_report.hpp"
@@ -142,6 +143,7 @@ class Copier {
       record_source_error(AdminError::io,
                           "the log lacks entries that its node has confirmed; retry");
     }
+    if (!error_) carry_backup_end();
     if (restore_ && !error_) finish_restore();
     // A restore reads its default member list, and any divergence, from the ids files.
     if (!restore_ && source_.ids &&
@@ -169,6 +171,15 @@ class Copier {
     perform(bitcask::Create{.file = file, .size = bytes.size()});
     perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
     perform(bitcask::Sync{.file = file});
+  }
+
+  void carry_backup_end() {
+    if (const auto whole = check_backup_end(source_.directory.path(), stats_.last_index); !whole) {
+      error_ = whole.error();
+    } else if (!source_.pending.empty()) {
+      const auto recorded = record_backup_end(destination_, stats_.last_index);
+      if (!recorded) fail(recorded.error().text);
+    }
   }
 
   /// The restored cluster then refuses to start with less protection than its source had.

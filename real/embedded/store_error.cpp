@@ -26,7 +26,9 @@ constexpr auto kSuffixRewordings = std::to_array<ErrorRewording>({
     {", and the node was not told to bootstrap", ""},
     {": this node's votes are lost, so it must not start under its old identity", ""},
     {", and this node's last vote with it, so it must not start under its old identity", ""},
-    {", but this is node 1 of cluster 1", ", and is not a standalone store"},
+    {", but this is node 1 of cluster 1",
+     ", and is not a standalone store. To restore the backup of one, omit --cluster-id and "
+     "--node-id"},
     {", but this one has the member 1: their majorities need not overlap, and what was "
      "acknowledged could be lost",
      ", and is not a standalone store"},

@@ -46,8 +46,9 @@ void await_listen_addresses(const Config& config, Instant deadline) {
       if (resolved || monotonic_now() >= deadline) break;
       if (is_first) {
         log(LogLevel::warn,
-            "{}. Waiting until it resolves; listen_peers and listen_clients can give IP addresses "
-            "instead",
+            "{}. Waiting until it resolves; listen_peers, listen_clients and listen_metrics can "
+            "give "
+            "IP addresses instead",
             resolved.error().text);
       }
       sleep_for(kLookupInterval);

@@ -89,7 +89,9 @@ std::string membership_warning(const node::Node& node) {
       !rejecting_member.nobody()) {
     return "this node does not count toward a quorum: member " +
            std::to_string(rejecting_member.value) +
-           " expects it to have another data directory. It may have been replaced";
+           " expects it to have another data directory. It may have been replaced. If instead the "
+           "other members were bootstrapped again, there are two histories: back up this "
+           "directory before you replace it";
   }
   std::vector<NodeId> excluded_members;
   for (const NodeId member : node.members().ids()) {

@@ -24,7 +24,7 @@ Result<ProtectionFile> ProtectionFile::check(const Config& config, const Users& 
   if (config.allow_weaker) return file;
   if (!text) return std::unexpected{text.error()};
   // tls_peers is written last, and by every node.
-  if (!text->empty() && file.stored_.text("tls_peers").empty()) {
+  if (has_marker(config.data_dir, kProtectionFile) && file.stored_.text("tls_peers").empty()) {
     return permanent_failure(path + " is damaged. Check users_file and the TLS settings, and " +
                              std::string{kAllowWeakerAdvice});
   }

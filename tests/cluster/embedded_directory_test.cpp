@@ -50,6 +50,21 @@ TEST_CASE("inspect, backup, restore and serve see the unsynced changes of an emb
   CHECK(Bitcask(server.node().data, kSmallStore).get("erased") == "3");
 }
 
+TEST_CASE("a backup that has lost unsynced changes is reported as damaged") {
+  const testing::Scratch scratch;
+  Bitcask store{scratch.path("store"), kSmallStore};
+  for (const char* key : {"a", "b", "c"}) store.put(key, "unsynced");
+  REQUIRE(testing::snowflk(scratch, "backup store copy").exit == 0);
+  const std::string pending = scratch.path("copy/PENDING.0");
+  SECTION("the file is missing") { REQUIRE(std::filesystem::remove(pending)); }
+  SECTION("the file is cut short") { std::filesystem::resize_file(pending, 100); }
+  for (const char* command : {"inspect copy", "restore copy new", "backup copy second"}) {
+    const auto ran = testing::snowflk(scratch, command);
+    CHECK(ran.exit == 3);
+    CHECK(ran.err.contains("the backup is damaged or incomplete"));
+  }
+}
+
 TEST_CASE("an embedded store hides a key as soon as it expires") {
   StandaloneNode server;
   use_cluster_id_of_embedded_stores(server.node());

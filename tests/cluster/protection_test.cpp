@@ -60,7 +60,7 @@ TEST_CASE("a node refuses to start with less protection than before, unless it i
   CHECK(testing::snowflk(scratch, "config check " + node.config).err.contains("less protected"));
   SECTION("with an intact file") {}
   SECTION("with a damaged file") {
-    std::ofstream{node.data + "/PROTECTION"} << std::string(40, '\0');
+    std::ofstream{node.data + "/PROTECTION"} << std::string(GENERATE(0U, 40U), '\0');
     CHECK(is_refused({users}, "PROTECTION is damaged"));
   }
 

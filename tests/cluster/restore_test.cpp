@@ -48,6 +48,8 @@ TEST_CASE("three restored nodes reject old tokens and sessions, and issue higher
   reply_of(nodes[0], {"SET", "key", "backed up", "EXAT", "4000000000"});
   std::vector<std::string> sessions{open_session(nodes[0])};
   back_up("original");
+  testing::check_refused(scratch, "restore original lone --node-id 1 --members 1",
+                         "needs a --cluster-id");
   reply_of(nodes[0], {"SET", "key", "lost"});
   std::vector<i64> tokens{watch_token(nodes[0])};
 

@@ -13,8 +13,9 @@ namespace snowflk::node {
 namespace {
 
 constexpr std::string_view kLastCopyText =
-    "it lacks corrupt values of which this node may have the last copy. List their keys on the "
-    "leader with snowflk inspect --verify, overwrite or delete them, and run snowflk merge there";
+    "it lacks corrupt values of which this node may have the last copy. Save them with snowflk "
+    "backup --allow-stale here. Then list their keys on the leader with snowflk inspect --verify, "
+    "overwrite or delete them, and run snowflk merge there";
 
 }  // namespace
 void SnapshotReceiver::drop(bitcask::Store& store) {

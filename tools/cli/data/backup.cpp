@@ -13,6 +13,7 @@
 #include "real/admin/restore_epoch.hpp"
 #include "real/disk/directory.hpp"
 #include "real/os/text.hpp"
+#include "sim/host/base/user_code.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/data/messages.hpp"
 
@@ -61,7 +62,8 @@ std::expected<real::RestoreTarget, std::string> restore_target_of(const CopyArgu
                     restore_target.identity.node.value, join_ids(restore_target.members))};
   }
   // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
-  const bool may_keep_id = restore_target.members.size() == 1 && !members_have_changed(source);
+  const bool may_keep_id = restore_target.members.size() == 1 &&
+                           source_manifest.members.size() == 1 && !members_have_changed(source);
   const u64 old_id = source_manifest.identity.cluster.value;
   const u64 new_id = restore_target.identity.cluster.value;
   if (new_id == old_id ? !may_keep_id : new_id - old_id > real::kClusterIdStepMax) {
@@ -108,6 +110,7 @@ Exit run(const Target& target, const CopyArguments& arguments) {
     if (!requested_target) return fail_with(requested_target.error());
     restore_target = *requested_target;
     restore_target->type = target.service;
+    hide_command_arguments();
   }
   const auto copy_stats = copy_directory(*source, arguments.to, restore_target);
   if (!copy_stats) return fail_with(copy_stats.error());

@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "core/bitcask/format/directory_ids.hpp"
+#include "real/admin/backup_marker.hpp"
 #include "real/admin/inspect_report.hpp"
 #include "real/disk/file_table.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -62,6 +63,10 @@ Exit run(const Target& target, const InspectArguments& arguments) {
   warn_if_diverged(ids);
   warn_of_membership(*directory, recovery.meta());
   if (directory->failure()) return fail_with(*directory->failure());
+  if (recovery.step() == bitcask::RecoveryStep::done) {
+    const auto whole = real::check_backup_end(arguments.directory, recovery.log().last_index());
+    if (!whole) return fail_with(whole.error());
+  }
   const auto format = arguments.json ? real::inspect_as_json : real::inspect_as_text;
   const bool intact = !snapshot.needs_rebuild() && snapshot.values_are_intact();
   return print_line(format(recovery, analysis, snapshot),
