@@ -1,6 +1,7 @@
 // The part of a snapshot that has the configuration and the sessions.
 #include "core/node/snapshot/snapshot_state.hpp"
 
+#include "core/wire/frame.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::node {
@@ -23,8 +24,8 @@ SnapshotExtension rest_with_everything() {
                 .as_of_term = Term{2},
                 .known_directories = {{.member = {1}, .id = 3}, {.member = {4}, .id = 7}}}};
   const machine::SessionBounds bounds{.sessions = 4, .bytes = 100, .idle_ms = 1000};
-  const u64 session = rest.sessions.open(bounds, LogIndex{6}, WallTime{10});
-  static_cast<void>(rest.sessions.open(bounds, LogIndex{7}, WallTime{11}));
+  const u64 session = rest.sessions.open(bounds, LogIndex{6}, WallTime{10}, wire::kProtocolVersion);
+  static_cast<void>(rest.sessions.open(bounds, LogIndex{7}, WallTime{11}, wire::kProtocolVersion));
   rest.sessions.record({session, 1}, as_bytes("reply"), LogIndex{8}, WallTime{12});
   return rest;
 }
