@@ -97,6 +97,8 @@ TEST_CASE("Unix times stay right after a majority's clocks have been ahead") {
   cluster.restart(cluster.follower);
   cluster.run(seconds(1));
   REQUIRE(cluster.ask(cluster.leader, {"SET", "later", "1", "PXAT", deadline}) == "+OK");
+  // Ask at once, because a follower that has diverged is soon rebuilt.
+  CHECK(cluster.ask(cluster.follower, {"EXISTS", "later"}) == ":1");
   cluster.run(seconds(55));
   CHECK(cluster.ask(cluster.follower, {"EXISTS", "k", "later"}) == ":2");
   cluster.run(seconds(5));
