@@ -6,15 +6,12 @@
 #include <filesystem>
 
 #include "core/node/api/advice.hpp"
-#include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "real/disk/diverged_copy.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/net/listen_addresses.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
-#include "real/peers/clock_warnings.hpp"
-#include "real/server/membership_warning.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -213,69 +210,6 @@ void Server::remember_protection() {
   if (line) log(LogLevel::error, "{}", *line);
 }
 
-/// Logs why the node has stopped participating (e.g. corruption), whenever the reason changes.
-void Server::log_refusing_reason() {
-  if (node_.refusing_reason() == logged_refusing_reason_) return;
-  logged_refusing_reason_ = node_.refusing_reason();
-  if (!logged_refusing_reason_.empty()) {
-    log(LogLevel::error, "does not take part in the cluster: {}", logged_refusing_reason_);
-  }
-}
-
-/// Logs the membership warning whenever it changes.
-void Server::log_membership() {
-  std::string warning_text = membership_warning(node_);
-  if (warning_text == logged_membership_warning_ || driver_->halt_effect) return;
-  log(LogLevel::warn, "{}", warning_text.empty() ? "all members are participating" : warning_text);
-  logged_membership_warning_ = std::move(warning_text);
-}
-
-/// Logs the state divergence warning whenever it changes.
-void Server::log_divergence() {
-  std::string warning_text = divergence_warning(node_);
-  if (warning_text == logged_divergence_warning_) return;
-  if (!warning_text.empty()) log(LogLevel::error, "{}", warning_text);
-  if (warning_text.empty()) {
-    log(LogLevel::warn, "state divergence resolved: all responding members agree");
-  }
-  logged_divergence_warning_ = std::move(warning_text);
-}
-
-/// Logs a value that a state comparison could not read. The node keeps serving, and may not be able
-/// to repair the value for a long time.
-void Server::log_unreadable_value() {
-  const auto& location = node_.comparison().hash().last_unreadable_value();
-  if (!location) return;
-  if (logged_unreadable_value_ && logged_unreadable_value_->is_same_record(*location)) return;
-  logged_unreadable_value_ = location;
-  log(LogLevel::error,
-      "the value at byte {} of {} is corrupt or unreadable. This node keeps serving, but skips "
-      "state comparisons that include the value until it is repaired: see SERVER.md",
-      location->offset, bitcask::file_name(bitcask::data_file(location->segment)));
-}
-
-/// Logs that the leader has given up its lease for the rest of its term (docs/adr/0020).
-void Server::log_lease_loss() {
-  const raft::Raft* const raft = node_.raft();
-  if (raft == nullptr || !raft->has_ended_lease() || !raft->transferee().nobody()) {
-    logged_lease_warning_ = {};
-  } else if (logged_lease_warning_.empty()) {
-    logged_lease_warning_ =
-        "the leader reads without a lease after a failed leadership transfer or a member "
-        "replacement. To restore lease reads, run snowflk member transfer";
-    log(LogLevel::warn, "{}", logged_lease_warning_);
-  }
-}
-
-/// Warns once if the Raft log's timestamps are ahead of this node's clock.
-void Server::warn_if_log_time_ahead() {
-  if (warned_log_time_ahead_) return;
-  const std::string warning_text =
-      log_time_warning(node_.replica().records().expiries().time(), now_.wall);
-  warned_log_time_ahead_ = !warning_text.empty();
-  if (warned_log_time_ahead_) log(LogLevel::warn, "{}", warning_text);
-}
-
 void Server::run_iteration() {
   const auto ready =
       poller_.wait(has_pending_work_ ? Duration{0} : next_wakeup() - monotonic_now());
@@ -326,7 +260,6 @@ void Server::dispatch(const PollEvent& ready) {
 /// work. A fast client could keep this loop busy forever, so after `kIterationBudget` the rest is
 /// deferred to the next iteration, which serves peers and timers first.
 void Server::finish_iteration() {
-  log_refusing_reason();
   if (address_book_.update(node_)) {
     links_->update(address_book_.listed(), address_book_.dial_policy(), now_.monotonic);
   }
@@ -336,11 +269,7 @@ void Server::finish_iteration() {
                           now_.monotonic);
   open_links_after_recovery();
   remember_protection();
-  log_membership();
-  log_divergence();
-  log_unreadable_value();
-  log_lease_loss();
-  warn_if_log_time_ahead();
+  warnings_.update(node_, now_.wall);
   if (const auto message = type_file_updater_.take_log_message(); !message.empty()) {
     log(LogLevel::info, "{}", message);
   }

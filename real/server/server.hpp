@@ -27,6 +27,7 @@
 #include "real/server/in_process_client.hpp"
 #include "real/server/join_retry.hpp"
 #include "real/server/member_address_book.hpp"
+#include "real/server/node_warnings.hpp"
 #include "real/server/protection_file.hpp"
 #include "real/server/step_observer.hpp"
 #include "real/watch/monitor.hpp"
@@ -85,13 +86,7 @@ class Server final : private NodeInputSink, public StatusSource {
   void boot();
   void open_links_after_recovery();
   void pause_clients(Duration span);
-  void log_membership();
-  void log_divergence();
   void keep_copy_if_outvoted();
-  void log_unreadable_value();
-  void log_refusing_reason();
-  void log_lease_loss();
-  void warn_if_log_time_ahead();
   [[nodiscard]] ExposedPorts exposed_ports() const;
   void log_exposure_warnings();
   void remember_protection();
@@ -140,16 +135,10 @@ class Server final : private NodeInputSink, public StatusSource {
   Instant remember_protection_at_ = kDistantPast;  // kNever while the file is up to date
   NodeId reserved_node_id_;                        // the last node id offered to a joining node
   Instant reserved_until_ = kDistantPast;
-  /// The warnings last logged, so that only changes are logged.
-  std::string logged_membership_warning_;
-  std::string logged_divergence_warning_;
+  NodeWarnings warnings_;
   /// Whether the copy (diverged_copy.hpp) has the state with which the node last ran.
   enum class DivergedCopy : u8 { unknown, outdated, current };
   DivergedCopy diverged_copy_ = DivergedCopy::unknown;
-  std::optional<bitcask::RecordLocation> logged_unreadable_value_;
-  std::string logged_refusing_reason_;
-  std::string_view logged_lease_warning_;
-  bool warned_log_time_ahead_ = false;
   std::set<std::string> logged_port_warnings_;  // warnings already logged about unprotected ports
   bool reload_failed_ = false;
   u64 stop_requests_ = 0;  // number of calls to stop()

@@ -75,8 +75,8 @@ NodeStatus Server::status() const {
   status.sessions = node_.replica().sessions().size();
   status.cut_off = links_->is_cut_off();
   status.refusing_reason = node_.refusing_reason();
-  status.membership_warning = logged_membership_warning_;
-  status.divergence_warning = logged_divergence_warning_;
+  status.membership_warning = warnings_.membership();
+  status.divergence_warning = warnings_.divergence();
   status.state_confirmed_index = node_.comparison().confirmed();
   status.event_counts = driver_->event_counts;
   status.scrub_pass_count = node_.scrub_pass_count();
@@ -176,7 +176,7 @@ StatusReport Server::report() const {
   if (config_.service().type() != nullptr) report.add("type_version", node.type_version);
   report.add("wall_ms", static_cast<u64>(real::now().wall.value));
   report.add("stamp_ms", static_cast<u64>(node.log_time.value));
-  report.add("lease", logged_lease_warning_);
+  report.add("lease", warnings_.lease());
   report.add("role", name_of(node.role));
   report.add("term", node.term.value);
   report.add("leader", node.leader.value);
