@@ -31,11 +31,12 @@ u64 positions_named_in(Bytes frame) {
   return round ? kKeySpacePositions >> node::KeySlice{round->slice}.bits() : 0;
 }
 
-/// The size of the key range of the round that the node has finished or heard of in this step.
+/// The size of the key range of the round that the node has begun or heard the result of in this
+/// step. The end of a leader's own round is not visible if no peer is connected then.
 u64 positions_compared_in(const StepView& view) {
   u64 positions = positions_named_in<wire::ComparisonResult>(view.received_frame);
   for (const node::Send& send : view.sends) {
-    positions = std::max(positions, positions_named_in<wire::ComparisonResult>(send.frame));
+    positions = std::max(positions, positions_named_in<wire::CompareRequest>(send.frame));
   }
   return positions;
 }
@@ -99,21 +100,13 @@ Finding DivergenceContained::check_restart(const Host& host, const StepView& vie
 // Any key may have caused a difference, so only rounds that cover all keys resolve it. A node may
 // also learn that it is the one to be rebuilt, or become the only voter, which confirms itself.
 Finding DivergenceContained::check_resolution(const StepView& view, Member& member) {
-  for (const node::Send& send : view.sends) {
-    const u64 requested = positions_named_in<wire::CompareRequest>(send.frame);
-    if (requested != 0) member.requested_positions = requested;
-  }
   const node::Comparison& comparison = view.state->comparison();
   const bool is_unresolved = view.raft != nullptr && comparison.has_unresolved_divergence();
   if (!std::exchange(member.has_unresolved_divergence, is_unresolved)) {
     member.compared_positions = 0;
     return std::nullopt;
   }
-  const u64 positions = positions_compared_in(view);
-  // A leader may end its round in a step that sends no result.
-  const bool ends_own_round = positions == 0 && view.role == raft::Role::leader &&
-                              has_event<node::StatesCompared>(view.events);
-  member.compared_positions += ends_own_round ? member.requested_positions : positions;
+  member.compared_positions += positions_compared_in(view);
   const auto is_this_node = [&](NodeId node) { return node == view.node; };
   if (is_unresolved || view.raft == nullptr || member.compared_positions >= kKeySpacePositions ||
       comparison.differs_from_majority() ||

@@ -26,8 +26,7 @@ class DivergenceContained {
     Verdict current;  // after its last step
     Verdict durable;  // the part of `current` that has had time to reach the disk
     bool has_unresolved_divergence = false;
-    u64 compared_positions = 0;   // how much of the key space rounds have covered since then
-    u64 requested_positions = 0;  // of the last round that the node began as leader
+    u64 compared_positions = 0;  // how much of the key space rounds have covered since then
   };
 
   static Finding check_restart(const Host& host, const StepView& view, const Member& member);

@@ -102,7 +102,10 @@ Finding SnapshotRules::observe(const StepView& view) {
     return found;
   }
   Finding finding = check_log_kept_for_followers(view, retention);
-  if (!node.raft()->leader().nobody() || node.is_full() || node.manual_compaction_pending()) {
+  // A node with a stalled disk steps down in the step in which it is elected.
+  const bool has_seen_leader =
+      !node.raft()->leader().nobody() || has_event<raft::BecameLeader>(view.events);
+  if (has_seen_leader || node.is_full() || node.manual_compaction_pending()) {
     retention.may_drop_log = true;
   }
   return finding;
