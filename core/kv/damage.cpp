@@ -23,7 +23,7 @@ bool is_blind_write(const CommandView& command) {
 bool depends_on_indeterminate_key(const CommandView& command, Bytes key,
                                   const bitcask::Records& records) {
   return records.expiries().of(key) == bitcask::kMaxExpiry && !is_blind_write(command) &&
-         records.find(key).location == bitcask::kCorruptValueLocation;
+         records.find(key).location.is_lost();
 }
 
 /// Whether the command has a single key, whose existence and expiry time afterwards can be

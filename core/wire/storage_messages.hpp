@@ -44,7 +44,8 @@ struct ValueRequest {
   static constexpr u16 kMinProtocolVersion = 7;
   LogIndex index{};
   Bytes key{};
-  SNOWFLK_FIELDS(ValueRequest, index, key);
+  bool waits = false;  // The receiver can catch up. Otherwise it answers from its current state.
+  SNOWFLK_FIELDS(ValueRequest, index, key, waits);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
 };
 
@@ -54,11 +55,12 @@ struct ValueReply {
   static constexpr u16 kMinProtocolVersion = 7;
   LogIndex index{};  // echoed from the request, as is `key`
   Bytes key{};
-  bool is_known = false;  // the sender knows the key's state at `index`; else the rest is unset
+  bool is_known = false;    // the sender knows the key's state; else the rest is unset
+  bool is_current = false;  // that state is the one at `index`
   bool exists = false;
   WallTime expiry{};  // 0: none
   Bytes value{};
-  SNOWFLK_FIELDS(ValueReply, index, key, is_known, exists, expiry, value);
+  SNOWFLK_FIELDS(ValueReply, index, key, is_known, is_current, exists, expiry, value);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0 && expiry.value >= 0; }
 };
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/machine/machine.hpp"
-#include "real/admin/data_directory.hpp"
+#include "real/admin/copy_source.hpp"
 
 namespace snowflk::real {
 
@@ -18,26 +18,6 @@ struct RestoreTarget {
   bitcask::Identity identity;
   std::vector<NodeId> members;          // ascending
   const machine::Type* type = nullptr;  // applies the backup's log; never null
-};
-
-/// The directory to copy, with a consistent view of its metadata and manifest.
-struct CopySource {
-  DataDirectory directory;
-  bitcask::Meta meta;
-  bitcask::Manifest manifest;
-  /// Present in a backup only after a membership change or a divergence.
-  std::optional<bitcask::DirectoryIds> ids;
-  bitcask::LogEndSlots log_end;
-  std::vector<std::byte> pending;  // the PENDING file of an embedded store, if there is one
-  LogIndex required_index{};       // The copy fails if its log ends before this entry.
-
-  /// The members as of the last applied membership change, in ascending order.
-  [[nodiscard]] std::vector<NodeId> members() const;
-  /// Whether the node has recorded a confirmed or suspected divergence from the other replicas.
-  [[nodiscard]] bool may_have_diverged() const {
-    return ids && (ids->state_has_diverged || ids->suspect_slice_midpoint != 0);
-  }
-  static AdminResult<CopySource> open(const std::string& path, const AnyType* type);
 };
 
 struct CopyStats {

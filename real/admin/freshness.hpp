@@ -1,7 +1,7 @@
 // Decides whether a data directory holds every write that its cluster has acknowledged.
 #pragma once
 
-#include "real/admin/directory_copy.hpp"
+#include "real/admin/copy_source.hpp"
 
 namespace snowflk::real {
 

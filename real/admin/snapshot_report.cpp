@@ -38,7 +38,7 @@ class SnapshotChecker {
     if (!report_.hint_error.empty()) return std::move(report_);  // The live keys are unknown.
     report_.keys = keys_.size();
     keys_.for_each([&](Bytes key, u64 location) {
-      if (location == bitcask::kCorruptValueLocation.pack()) {
+      if (bitcask::is_lost_value(location)) {
         trace::append_escaped(report_.known_lost_keys.emplace_back(), key, "\\x");
       } else {
         live_records_[bitcask::RecordLocation::unpack(location).segment].push_back({location, key});

@@ -70,7 +70,7 @@ void check_sizes(std::string_view key, std::string_view value) {
 
 BitcaskError corrupt_value_error(std::string_view key, const bitcask::RecordLocation& location) {
   std::string text;
-  if (location != bitcask::kCorruptValueLocation) {
+  if (!location.is_lost()) {
     text = file_name(bitcask::data_file(location.segment)) + " is damaged at byte " +
            std::to_string(location.offset) + ": ";
   }

@@ -329,7 +329,7 @@ void InlineDriver::sync_log() {
 }
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& location) {
-  if (location == bitcask::kCorruptValueLocation) return std::nullopt;
+  if (location.is_lost()) return std::nullopt;
   const bitcask::DiskRead request{.id = {},
                                   .file = bitcask::data_file(location.segment),
                                   .offset = location.offset,

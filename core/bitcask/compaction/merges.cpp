@@ -27,6 +27,14 @@ void prefetch_group(const Records& records, std::size_t next, std::size_t end, K
   records.prefetch_for_change(std::span{keys}.first(count));
 }
 
+/// A merge that copies only part of a file uses space and frees none. When space is short, only
+/// `copy_bytes_max` therefore limits the number of records.
+NodeBounds bounds_under(const MergePolicy& policy, const Store& store) {
+  NodeBounds bounds = store.bounds();
+  if (policy.copy_bytes_max != UINT64_MAX) bounds.merge_records_max = UINT64_MAX;
+  return bounds;
+}
+
 }  // namespace
 
 void Merger::begin(const Records& records, const Store& store, bool merge_aggressively,
@@ -131,12 +139,12 @@ bool Merger::sort(u64 moves_max) {
 }
 
 bool Merger::make_progress(Instant now, Records& records, Store& store, Output out) {
+  if (step_ == MergeStep::idle) return false;
   const Keydir& keys = records.keydir();
-  const NodeBounds& bounds = store.bounds();
+  const NodeBounds bounds = bounds_under(merge_policy_, store);
   const std::size_t end =
       std::min<u64>(keys.table_number_limit(), next_keydir_table_ + bounds.tables_per_step_max);
   switch (step_) {
-    case MergeStep::idle: return false;
     case MergeStep::measuring:
       while (next_keydir_table_ < end) measure_next_table(keys);
       if (next_keydir_table_ == keys.table_number_limit()) choose_inputs(bounds);
@@ -158,6 +166,7 @@ bool Merger::make_progress(Instant now, Records& records, Store& store, Output o
       return false;
     case MergeStep::sizing: return read_record_sizes(now, store, out);
     case MergeStep::copying: advance_copy(now, store, out); return step_ == MergeStep::measuring;
+    case MergeStep::idle:
     case MergeStep::checking: return false;
     case MergeStep::naming:
       while (next_keydir_table_ < end) find_corrupt_keys(keys);
@@ -293,7 +302,10 @@ ReadStatus Merger::copy_live_records(Bytes bytes, const Records& records, Store&
     Relocation& relocation = relocations_[next_relocation_];
     const auto location = RecordLocation::unpack(relocation.from);
     const auto record = store.check_record(location, record_bytes_of(relocation));
-    if (!record) return on_failed_read(location, record.error(), store, out);
+    if (!record) {
+      corrupt_record_mark_ = store.mark_for(location, record_bytes_of(relocation));
+      return on_failed_read(location, record.error(), store, out);
+    }
     read_retry_state_ = {};
     if (keys.find(record->key) != relocation.from) continue;  // The key was overwritten or deleted.
     save_key(relocation, record->key);
@@ -328,7 +340,7 @@ ReadStatus Merger::on_failed_read(const RecordLocation& location, ReadFault faul
 }
 
 void Merger::skip_corrupt_record() {
-  relocations_[next_relocation_++].to = kCorruptValueLocation.pack();
+  relocations_[next_relocation_++].to = corrupt_record_mark_.pack();
   read_retry_state_ = {};
 }
 
@@ -363,8 +375,8 @@ void Merger::abort_merge(Store& store) {
 }
 
 void Merger::start_relocating() {
-  const bool has_corrupt_records = std::ranges::find(relocations_, kCorruptValueLocation.pack(),
-                                                     &Relocation::to) != relocations_.end();
+  const bool has_corrupt_records =
+      std::ranges::any_of(relocations_, is_lost_value, &Relocation::to);
   step_ = has_corrupt_records ? MergeStep::naming : MergeStep::moving;
   next_keydir_table_ = 0;
   next_relocation_ = 0;
@@ -376,7 +388,7 @@ void Merger::find_corrupt_keys(const Keydir& keys) {
     const auto relocation =
         std::ranges::lower_bound(relocations_, packed_location, {}, &Relocation::from);
     if (relocation == relocations_.end() || relocation->from != packed_location) return;
-    if (relocation->to == kCorruptValueLocation.pack()) save_key(*relocation, key);
+    if (is_lost_value(relocation->to)) save_key(*relocation, key);
   });
 }
 

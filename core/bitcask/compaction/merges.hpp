@@ -58,7 +58,7 @@ class Merger {
                      Store& store, Output out);
   /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const RecordLocation& corrupt_location() const { return corrupt_record_location_; }
-  /// Skips the corrupt record; its key will point to `kCorruptValueLocation`. REQUIRES: on_read()
+  /// Skips the corrupt record; its key will be marked as lost. REQUIRES: on_read()
   /// reported corruption.
   void skip_corrupt_record();
 
@@ -124,6 +124,7 @@ class Merger {
   bool reading_ = false;
   ReadRetries read_retry_state_;
   RecordLocation corrupt_record_location_;  // the corrupt record that on_read() last reported
+  RecordLocation corrupt_record_mark_;      // what replaces it if it is skipped
   FileWriter file_;
   std::vector<std::byte> unwritten_output_;  // output bytes not yet written
   u32 written_crc_ = 0;                      // CRC of the bytes written
@@ -132,8 +133,8 @@ class Merger {
   SNOWFLK_STATE(step_, merge_policy_, remeasure_at_dead_bytes_, throttled_until_, is_throttled_,
                 copying_postponed_, is_sizing_pass_, file_usages_, next_keydir_table_, relocations_,
                 keys_, next_relocation_, read_relocations_end_, read_, reading_, read_retry_state_,
-                corrupt_record_location_, file_, unwritten_output_, written_crc_, read_crc_,
-                merge_results_);
+                corrupt_record_location_, corrupt_record_mark_, file_, unwritten_output_,
+                written_crc_, read_crc_, merge_results_);
 };
 
 }  // namespace snowflk::bitcask

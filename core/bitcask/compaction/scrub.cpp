@@ -35,7 +35,7 @@ void Scrubber::make_progress(Instant now, Duration interval, const Keydir& keys,
     current_keydir_table_ = next_keydir_table_;
     next_keydir_table_ = keys.for_each_in(next_keydir_table_, [&](Bytes, u64 packed_location) {
       const bool has_record =
-          Records::is_on_disk(packed_location) && packed_location != kCorruptValueLocation.pack();
+          Records::is_on_disk(packed_location) && !is_lost_value(packed_location);
       if (has_record) unchecked_locations_.push_back(packed_location);
     });
   } else {

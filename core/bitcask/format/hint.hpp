@@ -18,7 +18,8 @@
 //           The record has at most (16 + mantissa) << exponent units of 8 bytes.
 //
 // From metadata format version 2, a record below 128 bytes has exponent 15 and its size in 8-byte
-// units as the mantissa, and place 1 marks a key whose value was lost to corruption.
+// units as the mantissa, and place 1 marks a key whose value was lost to corruption. From version
+// 4, that mark's offset / 8 may be 1 + crc % (2^27 - 1), with the unmasked crc of the lost record.
 //
 // Chunk checksums are seeded with the file number, so a chunk from another file is rejected.
 #pragma once

@@ -44,6 +44,12 @@ u32 length_of_code(u32 code) {
   return mantissa == 0 ? RecordLocation::kLengthMax : mantissa * kRecordAlign;
 }
 
+/// Never yields offset 0, which means that the checksum is unknown.
+RecordLocation mark_with(u32 checksum) {
+  const u64 units = checksum % ((1U << kOffsetBits) - 1) + 1;
+  return {.offset = units * kRecordAlign, .length = RecordLocation::kLostLength};
+}
+
 }  // namespace
 
 void encode_record(Bytes key, Bytes value, std::vector<std::byte>& out) {
@@ -119,6 +125,18 @@ RecordLocation RecordLocation::unpack(u64 packed) {
   return RecordLocation{.segment = packed >> (kOffsetBits + kLengthBits),
                         .offset = units * kRecordAlign,
                         .length = length_of_code(code)};
+}
+
+RecordLocation mark_of_record(const RecordLocation& location, Bytes read) {
+  if (read.size() < sizeof(u32)) return kCorruptValueLocation;
+  return mark_with(load_le<u32>(read.data()) ^ location_mask(location.segment, location.offset));
+}
+
+bool is_mark_of(const RecordLocation& mark, Bytes key, Bytes value) {
+  if (key.size() + value.size() > kBatchBytesMax) return false;
+  std::vector<std::byte> record;
+  encode_record(key, value, record);
+  return mark == mark_with(load_le<u32>(record.data()));
 }
 
 u64 to_legacy_location(u64 packed) {

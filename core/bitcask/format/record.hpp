@@ -102,6 +102,10 @@ struct RecordLocation {
   /// 128 bytes. of() never produces it.
   static constexpr u32 kUnsizedLength = 128;
   [[nodiscard]] constexpr bool is_sized() const { return length != kUnsizedLength; }
+  /// The length in the mark of a lost value.
+  static constexpr u32 kLostLength = 136;
+  /// Whether this is the mark of a value that was lost to corruption. No file has number 0.
+  [[nodiscard]] constexpr bool is_lost() const { return segment == 0 && length == kLostLength; }
   /// Whether both locations refer to the same record, ignoring their lengths.
   [[nodiscard]] constexpr bool is_same_record(const RecordLocation& other) const {
     return segment == other.segment && offset == other.offset;
@@ -114,8 +118,16 @@ struct RecordLocation {
   friend constexpr auto operator<=>(const RecordLocation&, const RecordLocation&) = default;
 };
 
-/// Sentinel location for a key whose value was lost to corruption. No file has number 0.
-inline constexpr RecordLocation kCorruptValueLocation{.segment = 0, .offset = 0, .length = 136};
+/// The mark of a lost value about which nothing is known.
+inline constexpr RecordLocation kCorruptValueLocation{.length = RecordLocation::kLostLength};
+
+/// The first metadata format version in which a mark may hold a checksum.
+inline constexpr u16 kMarkChecksumsFormat = 4;
+/// The mark for the corrupt record that was read from `location`. Its offset holds 27 bits of the
+/// record's checksum, which identify a copy of the value after the record is gone.
+[[nodiscard]] RecordLocation mark_of_record(const RecordLocation& location, Bytes read);
+/// Whether `mark` holds the checksum of a record with this key and value.
+[[nodiscard]] bool is_mark_of(const RecordLocation& mark, Bytes key, Bytes value);
 
 /// The first metadata format version whose hints store small record lengths and
 /// `kCorruptValueLocation`.
@@ -128,6 +140,11 @@ inline constexpr unsigned kOffsetBits = 27;  // in units of kRecordAlign
 inline constexpr unsigned kLengthBits = 8;
 static_assert(kSegmentBits + kOffsetBits + kLengthBits == 63);
 static_assert((1ULL << kOffsetBits) * kRecordAlign == kSegmentBytesMax);
+
+/// `RecordLocation::is_lost()` for any value of a keydir or a hint file.
+[[nodiscard]] inline bool is_lost_value(u64 packed) {
+  return packed >> (kOffsetBits + kLengthBits) == 0 && RecordLocation::unpack(packed).is_lost();
+}
 
 /// Set in `RecordLocation::segment` for a merged file. Segments and merged files share one sequence
 /// of file numbers.

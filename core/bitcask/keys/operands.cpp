@@ -24,7 +24,7 @@ std::optional<Bytes> FetchedValues::find(RecordLocation location) const {
 }
 
 bool FetchedValues::is_damaged(RecordLocation location) const {
-  return location == kCorruptValueLocation ||
+  return location.is_lost() ||
          std::ranges::find(damaged_value_locations_, location) != damaged_value_locations_.end();
 }
 

@@ -23,7 +23,7 @@ class FetchedValues {
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
   /// Notes that the record at `location` is corrupt.
   void add_damaged(RecordLocation location) { damaged_value_locations_.push_back(location); }
-  /// Whether `location` was passed to add_damaged() or is `kCorruptValueLocation`.
+  /// Whether `location` was passed to add_damaged() or is the mark of a lost value.
   [[nodiscard]] bool is_damaged(RecordLocation location) const;
   /// The total size of the stored values.
   [[nodiscard]] u64 bytes() const { return bytes_.size(); }

@@ -89,7 +89,7 @@ bool Records::add_dead_bytes(std::optional<u64> keydir_value) {
   if (keydir_value && is_on_disk(*keydir_value)) {
     const auto location = RecordLocation::unpack(*keydir_value);
     dead_bytes_ += location.length;
-    if (location == kCorruptValueLocation) lost_values_ -= 1;
+    if (location.is_lost()) lost_values_ -= 1;
   }
   return keydir_value.has_value();
 }
@@ -113,7 +113,7 @@ DerivedValue Records::put_computed(LogIndex index, u32 value_number, Bytes key, 
 }
 
 void Records::put_uncached(Bytes key, RecordLocation location) {
-  if (location == kCorruptValueLocation) lost_values_ += 1;
+  if (location.is_lost()) lost_values_ += 1;
   put_keydir_value(keydir_.hash_of(key), key, location.pack());
 }
 
@@ -217,17 +217,16 @@ bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocati
   track_change(key, to.pack());
   cache_.relocate(from, to);
   relocations_ += 1;
-  if (from == kCorruptValueLocation) lost_values_ -= 1;
-  if (to == kCorruptValueLocation) lost_values_ += 1;
+  if (from.is_lost()) lost_values_ -= 1;
+  if (to.is_lost()) lost_values_ += 1;
   return true;
 }
 
 void Records::load(Bytes key, u64 encoded_location) {
-  const u64 lost = kCorruptValueLocation.pack();
   const auto previous =
       encoded_location == kErased ? keydir_.erase(key) : keydir_.put(key, encoded_location);
-  if (previous == lost) lost_values_ -= 1;
-  if (encoded_location == lost) lost_values_ += 1;
+  if (previous && is_lost_value(*previous)) lost_values_ -= 1;
+  if (is_lost_value(encoded_location)) lost_values_ += 1;
 }
 
 }  // namespace snowflk::bitcask

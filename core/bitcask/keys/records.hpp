@@ -70,7 +70,7 @@ class Records {
 
   /// Points `key` at its record in the log. None of the put methods changes a key's expiry time.
   void put(Bytes key, Bytes value, RecordLocation location);
-  /// Like put(), but caches no value. `location` may be `kCorruptValueLocation`.
+  /// Like put(), but caches no value. `location` may be the mark of a lost value.
   void put_uncached(Bytes key, RecordLocation location);
   /// Stores a value computed by entry `index`. The result is valid until that value is durable.
   DerivedValue put_computed(LogIndex index, u32 value_number, Bytes key, Bytes value);
@@ -132,7 +132,7 @@ class Records {
 
   /// The bytes of all records that were overwritten or deleted so far.
   [[nodiscard]] u64 dead_bytes() const { return dead_bytes_; }
-  /// The number of keys that point at `kCorruptValueLocation`.
+  /// The number of keys that are marked as lost.
   [[nodiscard]] u64 lost_values() const { return lost_values_; }
   /// The number of values that relocate() has moved so far.
   [[nodiscard]] u64 relocations() const { return relocations_; }

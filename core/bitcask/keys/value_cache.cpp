@@ -46,7 +46,7 @@ void ValueCache::offer(RecordLocation location, Bytes value) {
 void ValueCache::relocate(RecordLocation from, RecordLocation to) {
   if (count_ == 0) return;
   const Slot slot = table_[slot_of(from.pack())];
-  if (slot.ring_position == 0 || to == kCorruptValueLocation || find(to)) return;
+  if (slot.ring_position == 0 || to.is_lost() || find(to)) return;
   const u64 ring_position = u64{slot.ring_position - 1} * 8;
   remove_from_table(from.pack());
   set_word(ring_position, to.pack());

@@ -314,6 +314,8 @@ class Store {
   /// record from any other location fails its checksum.
   [[nodiscard]] std::expected<RecordView, ReadFault> check_record(const RecordLocation& location,
                                                                   Bytes read) const;
+  /// What replaces the corrupt record at `location`, in a form that this format version allows.
+  [[nodiscard]] RecordLocation mark_for(const RecordLocation& location, Bytes read) const;
   /// Reports corruption of durable data. The store stops writing and enters the `refusing` state.
   void enter_corrupt_state(const RecordLocation& location, Output out);
   void enter_corrupt_state(FileId file, u64 offset, Output out);

@@ -118,6 +118,10 @@ std::expected<RecordView, ReadFault> Store::check_record(const RecordLocation& l
   return std::unexpected(is_short_read ? ReadFault::too_short : ReadFault::checksum);
 }
 
+RecordLocation Store::mark_for(const RecordLocation& location, Bytes read) const {
+  return format() >= kMarkChecksumsFormat ? mark_of_record(location, read) : kCorruptValueLocation;
+}
+
 void Store::enter_corrupt_state(const RecordLocation& location, Output out) {
   if (stopped()) return;
   enter_corrupt_state(data_file(location.segment), location.offset, out);

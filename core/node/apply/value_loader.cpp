@@ -8,7 +8,7 @@ namespace snowflk::node {
 
 std::string corrupt_value_error(const bitcask::RecordLocation& location) {
   std::string text = "MISCONF the value of a key is damaged";
-  if (location != bitcask::kCorruptValueLocation) {
+  if (!location.is_lost()) {
     text += " (" + bitcask::file_name(bitcask::data_file(location.segment)) + " at offset " +
             std::to_string(location.offset) + ")";
   }

@@ -92,7 +92,7 @@ void StateHash::begin(const machine::Replica& replica, KeySlice slice, const bit
     const WallTime deadline = records.expiries().of(key);
     if (deadline != bitcask::kNoExpiry) hash_sum_ += hash64(key, static_cast<u64>(deadline.value));
     if (found.where == bitcask::KeyLookup::Where::memory) return add(key, found.value);
-    if (found.location == bitcask::kCorruptValueLocation) {
+    if (found.location.is_lost()) {
       hash_sum_ += hash64(key, 1);
     } else {
       unread_values_.push_back(found.location);

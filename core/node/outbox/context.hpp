@@ -52,7 +52,7 @@ struct Context {
   /// Whether a corrupt value fails only the commands that read it, instead of taking the node out
   /// of service. This applies to a sole voter, which has no other voter to repair from.
   ///
-  /// A merge that skips such a value points its key at `bitcask::kCorruptValueLocation`. A larger
+  /// A merge that skips such a value marks its key as lost. A larger
   /// cluster has such keys only if it inherited them from a backup or from its time as a single
   /// voter, so its replicas agree on them.
   [[nodiscard]] bool tolerates_corrupt_values() const {

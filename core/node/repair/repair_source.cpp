@@ -64,7 +64,7 @@ std::optional<RepairSource::AddressedReply> RepairSource::serve_value(
   if (found.where == bitcask::KeyLookup::Where::memory) {
     return found_reply(peer, {}, {}, found.value);
   }
-  if (found.location == bitcask::kCorruptValueLocation) return not_found_reply(peer, {});
+  if (found.location.is_lost()) return not_found_reply(peer, {});
   return read({.peer = peer, .read_location = found.location}, out);
 }
 

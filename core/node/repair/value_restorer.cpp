@@ -13,8 +13,20 @@ namespace {
 constexpr u64 kTimeoutsBetweenPasses = 4;
 
 bool is_responsive_peer(const Context& context, NodeId member) {
-  return member != context.options.self && !Membership::is_unreachable(context, member) &&
-         context.raft->progress(member).state == raft::ProgressState::replicate;
+  return member != context.options.self && !Membership::is_unreachable(context, member);
+}
+
+/// The state to restore, unless `reply` may be outdated.
+std::optional<machine::RestoredValue> proven_state(const wire::ValueReply& reply,
+                                                   const bitcask::Records& records) {
+  if (!reply.is_known) return std::nullopt;
+  machine::RestoredValue restored{
+      .key = reply.key, .exists = reply.exists, .expiry = reply.expiry, .value = reply.value};
+  if (reply.is_current) return restored;
+  const bitcask::RecordLocation mark = records.find(reply.key).location;
+  if (!reply.exists || !bitcask::is_mark_of(mark, reply.key, reply.value)) return std::nullopt;
+  restored.expiry = records.expiries().of(reply.key);
+  return restored;
 }
 
 }  // namespace
@@ -29,8 +41,7 @@ void ValueRestorer::on_corrupt_value(const bitcask::RecordLocation& location) {
 }
 
 bool ValueRestorer::is_lost(const bitcask::RecordLocation& location) const {
-  return location == bitcask::kCorruptValueLocation ||
-         (corrupt_record_ && corrupt_record_->is_same_record(location));
+  return location.is_lost() || (corrupt_record_ && corrupt_record_->is_same_record(location));
 }
 
 void ValueRestorer::make_progress(const Context& context, const Membership& membership,
@@ -98,7 +109,8 @@ void ValueRestorer::ask(const Context& context) {
   for (const NodeId member : context.members.ids()) {
     if (!is_responsive_peer(context, member)) continue;
     awaited_members_.push_back(member);
-    context.send(member, wire::ValueRequest{.index = last, .key = key});
+    const bool waits = context.raft->progress(member).state == raft::ProgressState::replicate;
+    context.send(member, wire::ValueRequest{.index = last, .key = key, .waits = waits});
   }
 }
 
@@ -116,14 +128,12 @@ std::optional<std::vector<std::byte>> ValueRestorer::on_reply(const Context& con
       std::erase(awaited_members_, from) == 0) {
     return std::nullopt;
   }
-  if (!reply.is_known && !awaited_members_.empty()) return std::nullopt;
+  const auto restored = proven_state(reply, context.records());
+  if (!restored && !awaited_members_.empty()) return std::nullopt;
   keys_.pop_back();
   stage_ = Stage::searching;
-  if (!reply.is_known) return std::nullopt;
-  std::vector<std::byte> command =
-      machine::RestoredValue{
-          .key = reply.key, .exists = reply.exists, .expiry = reply.expiry, .value = reply.value}
-          .encoded();
+  if (!restored) return std::nullopt;
+  std::vector<std::byte> command = restored->encoded();
   if (command.size() > machine::kCommandBytesMax) return std::nullopt;
   return command;
 }
@@ -134,18 +144,17 @@ void ValueSource::on_request(NodeId from, const wire::ValueRequest& request) {
   leader_ = from;
   index_ = request.index;
   key_ = as_text(request.key);
+  waits_ = request.waits;
   reader_ = {};
 }
 
 void ValueSource::make_progress(const Context& context, bool is_state_suspect) {
-  if (leader_.nobody() || reader_.busy() || context.replica.applied() < index_) return;
+  if (leader_.nobody() || reader_.busy() || (waits_ && context.replica.applied() < index_)) return;
+  is_current_ = context.replica.applied() == index_;
   const bitcask::KeyLookup found = context.records().find(as_bytes(key_));
   expiry_ = context.records().expiries().of(as_bytes(key_));
   location_ = found.location;
-  if (is_state_suspect || context.replica.applied() > index_ ||
-      location_ == bitcask::kCorruptValueLocation) {
-    return answer(context, {});
-  }
+  if (is_state_suspect || location_.is_lost()) return answer(context, {});
   switch (found.where) {
     case bitcask::KeyLookup::Where::absent: return answer(context, {.is_known = true});
     case bitcask::KeyLookup::Where::memory:
@@ -173,6 +182,7 @@ void ValueSource::answer(const Context& context, wire::ValueReply reply) {
   SNOWFLK_ASSERT(!leader_.nobody());
   reply.index = index_;
   reply.key = as_bytes(key_);
+  reply.is_current = is_current_;
   context.send(std::exchange(leader_, {}), reply);
 }
 

@@ -1,9 +1,11 @@
 // Restores the values that a leader has lost to corruption, from any member that still has them.
 //
 // A sole voter cannot leave Raft for a repair (block_repair.hpp), because no other node could lead.
-// A merge may also have dropped the corrupt record, and with it the checksum that would identify a
-// peer's copy. The log index identifies it instead: the leader pauses writes, asks the members for
-// the key's state at its last entry, and appends an entry that repeats that state.
+// Instead it pauses writes, asks the members for the key's state at its last entry, and appends an
+// entry that repeats that state.
+//
+// A member that lags may have an outdated value. Its copy counts only if it has the checksum that
+// the key's mark has kept of the corrupt record.
 #pragma once
 
 #include <optional>
@@ -57,7 +59,7 @@ class ValueRestorer {
 class ValueSource {
  public:
   void on_request(NodeId from, const wire::ValueRequest& request);
-  /// Answers the request once its entry is applied. A node whose state is suspect knows no value.
+  /// Answers the request, if it can be answered yet. A node whose state is suspect knows no value.
   void make_progress(const Context& context, bool is_state_suspect);
   ReadResult on_read(const Context& context, const ReadDone& input);
 
@@ -67,10 +69,12 @@ class ValueSource {
   NodeId leader_;  // who waits for an answer, if anybody
   LogIndex index_;
   std::string key_;
+  bool waits_ = false;
+  bool is_current_ = false;
   WallTime expiry_;
   bitcask::RecordLocation location_;
   bitcask::RangeReader reader_;
-  SNOWFLK_STATE(leader_, index_, key_, expiry_, location_, reader_);
+  SNOWFLK_STATE(leader_, index_, key_, waits_, is_current_, expiry_, location_, reader_);
 };
 
 }  // namespace snowflk::node

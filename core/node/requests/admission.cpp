@@ -187,7 +187,7 @@ std::optional<Requests::AdmitResult> Requests::verify_input_values(const Context
     const bitcask::KeyLookup found = context.records().find(key);
     // Include cached values, because reading the others might evict them.
     if (found.location == bitcask::RecordLocation{}) continue;
-    if (found.location != bitcask::kCorruptValueLocation && !context.tolerates_corrupt_values()) {
+    if (!found.location.is_lost() && !context.tolerates_corrupt_values()) {
       continue;
     }
     locations.push_back(found.location);

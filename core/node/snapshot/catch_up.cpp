@@ -166,8 +166,11 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
   const bitcask::Store& store = context.store;
   const raft::Raft& raft = *context.raft;
   const LogIndex commit = raft.commit_index();
+  // A follower may have the last copy of a lost value, or of one that a sole voter has not read
+  // yet.
+  const bool may_lack_values = context.is_only_voter() || context.records().lost_values() != 0;
   const bool can_rebuild = membership.can_compact(context.options, raft) && !node_status.is_full &&
-                           !node_status.is_state_suspect;
+                           !node_status.is_state_suspect && !may_lack_values;
   for (const NodeId voter : context.members.ids()) {
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
@@ -273,10 +276,10 @@ ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   ReadResult result = key ? ReadResult::of(status, sender_) : ReadResult{status};
   if (key && !context.tolerates_corrupt_values()) return result;
   if (key) {
-    // No peer can repair a sole voter's value. Mark the key, as a merge would, so that the next
-    // snapshot can be sent.
+    // A sole voter cannot leave Raft for a repair. Mark the key, as a merge would, so that the
+    // next snapshot can be sent.
     const auto location = bitcask::RecordLocation::unpack(records.keydir().find(*key).value());
-    records.relocate(*key, location, bitcask::kCorruptValueLocation);
+    records.relocate(*key, location, sender_.corrupt_record_mark());
     result.is_snapshot_unusable = true;
   }
   sender_.end(context.store);  // The transfer is restarted later.

@@ -101,6 +101,7 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
   if (snapshotter_.needs_freeze() && !merger_.is_partly_relocated()) {
     const u64 obsolete_files = merger_.ready().obsolete_inputs.size();
     if (obsolete_files != 0) context.emit(FilesMerged{.files = obsolete_files});
+    lost_values_in_snapshot_ = records.lost_values();
     snapshotter_.freeze(context.replica.applied(),
                         snapshot_state(context, membership, node_status.last_timestamp),
                         merger_.take_results(), records, store);
@@ -176,6 +177,10 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_uses_positional_format(context, membership.versions())) return true;
   if (node_status.rebuild_needs_snapshot) return true;
+  // A member may have refused the last snapshot for a value that is no longer lost.
+  if (context.records().lost_values() < lost_values_in_snapshot_ && !context.is_only_member()) {
+    return true;
+  }
   if (node_status.is_final_snapshot_due && store.snapshot() < applied) return true;
   if (manual_compaction_stage_ == ManualCompaction::snapshot &&
       store.snapshot() < manual_compaction_index_) {

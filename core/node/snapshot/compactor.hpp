@@ -32,6 +32,7 @@ class Compactor {
 
   void start(const Context& context, bool last_hint_has_no_keys) {
     reported_snapshots_ = context.store.snapshots();
+    lost_values_in_snapshot_ = context.records().lost_values();
     if (last_hint_has_no_keys) snapshotter_.set_has_state_hint();
   }
   /// Cancels any snapshot or merge. REQUIRES: no disk operation is in flight.
@@ -127,13 +128,14 @@ class Compactor {
   bool is_mid_task_ = false;  // a snapshot or merge can continue without waiting for the disk
   u64 snapshots_at_last_merge_ = 0;  // snapshot count when the last merge started
   u64 reported_snapshots_ = 0;
+  u64 lost_values_in_snapshot_ = 0;
   ManualCompaction manual_compaction_stage_ = ManualCompaction::none;
   LogIndex manual_compaction_index_;  // applied index when compact_all() was called
   LogIndex compactable_index_;        // highest index passed to allow_log_compaction()
   Instant retain_for_repairs_until_;
   SNOWFLK_STATE(snapshotter_, merger_, hint_copies_, is_mid_task_, snapshots_at_last_merge_,
-                reported_snapshots_, manual_compaction_stage_, manual_compaction_index_,
-                compactable_index_, retain_for_repairs_until_);
+                reported_snapshots_, lost_values_in_snapshot_, manual_compaction_stage_,
+                manual_compaction_index_, compactable_index_, retain_for_repairs_until_);
 };
 
 }  // namespace snowflk::node

@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::string_view kLastCopyText =
     "it lacks corrupt values of which this node may have the last copy. Save them with snowflk "
-    "backup --allow-stale here. Then list their keys on the leader with snowflk inspect --verify, "
-    "overwrite or delete them, and run snowflk merge there";
+    "backup --allow-stale here, or copy the directory if it is damaged. Then list their keys on "
+    "the leader with snowflk inspect --verify, and overwrite or delete them";
 
 }  // namespace
 void SnapshotReceiver::drop(bitcask::Store& store) {
@@ -101,20 +101,21 @@ std::optional<std::string> SnapshotReceiver::load_state(const SnapshotChunk& chu
 }
 
 /// A later record of the same key replaces an earlier one.
-void SnapshotReceiver::track_lost_value(const SnapshotKeyRecord& received,
-                                        const bitcask::Records& records) {
+void SnapshotReceiver::track_lost_value(const SnapshotKeyRecord& received, const OwnState& own) {
   if (received.deadline) return;
   if (!received.damaged) {
     if (endangered_keys_.size() != 0) endangered_keys_.erase(received.key);
-  } else if (const bitcask::KeyLookup own = records.find(received.key);
-             own.where != bitcask::KeyLookup::Where::absent &&
-             own.location != bitcask::kCorruptValueLocation) {
+    return;
+  }
+  const bitcask::KeyLookup found = own.records.find(received.key);
+  const bool is_absent = found.where == bitcask::KeyLookup::Where::absent;
+  if (is_absent ? own.has_unknown_values : !found.location.is_lost()) {
     endangered_keys_.put(received.key, 0);
   }
 }
 
 /// Moves key records into the write buffer until the buffer or the file is full.
-void SnapshotReceiver::buffer_key_records(const bitcask::Records& records, bitcask::Store& store) {
+void SnapshotReceiver::buffer_key_records(const OwnState& own, bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileWriterState::open);
   SNOWFLK_ASSERT(chunk_bytes_consumed_ <= chunk_data_.size());
   Bytes remaining = Bytes{chunk_data_}.subspan(chunk_bytes_consumed_);
@@ -125,7 +126,7 @@ void SnapshotReceiver::buffer_key_records(const bitcask::Records& records, bitca
       drop(store);
       return;
     }
-    track_lost_value(*key_record, records);
+    track_lost_value(*key_record, own);
     if (key_record->deadline) {
       received_expiries_.put(key_record->key, *key_record->deadline);
     } else if (key_record->damaged) {
@@ -152,8 +153,8 @@ void SnapshotReceiver::buffer_key_records(const bitcask::Records& records, bitca
 }
 
 /// Returns true if more work is ready.
-bool SnapshotReceiver::write_records(Instant now, const bitcask::Records& records,
-                                     bitcask::Store& store, bitcask::Output out) {
+bool SnapshotReceiver::write_records(Instant now, const OwnState& own, bitcask::Store& store,
+                                     bitcask::Output out) {
   SNOWFLK_ASSERT(write_stage_ == WriteStage::records);
   switch (file_.step()) {
     case bitcask::FileWriterState::busy: return false;
@@ -183,7 +184,7 @@ bool SnapshotReceiver::write_records(Instant now, const bitcask::Records& record
     }
     case bitcask::FileWriterState::open: break;
   }
-  buffer_key_records(records, store);
+  buffer_key_records(own, store);
   if (!active()) return false;
   const bool is_full = !chunk_data_.empty() && record_write_buffer_.size() < store.io_chunk_bytes();
   const bool finishes_file = is_full || receive_stage_ == ReceiveStage::finishing;
@@ -230,14 +231,14 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
   return true;
 }
 
-bool SnapshotReceiver::make_progress(Instant now, const bitcask::Records& records,
-                                     bitcask::Store& store, bitcask::Output out) {
+bool SnapshotReceiver::make_progress(Instant now, const OwnState& own, bitcask::Store& store,
+                                     bitcask::Output out) {
   if (!active() || receive_stage_ >= ReceiveStage::complete) return false;
   if (receive_stage_ == ReceiveStage::finishing &&
       file_.step() == bitcask::FileWriterState::closed) {
     write_stage_ = WriteStage::hint;
   }
-  if (write_stage_ == WriteStage::records) return write_records(now, records, store, out);
+  if (write_stage_ == WriteStage::records) return write_records(now, own, store, out);
   return write_hint(now, store, out);
 }
 

@@ -18,6 +18,11 @@ namespace snowflk::node {
 
 class SnapshotReceiver {
  public:
+  /// The state that the snapshot would replace.
+  struct OwnState {
+    const bitcask::Records& records;
+    bool has_unknown_values = false;  // the node's files may hold values that `records` lacks
+  };
   /// The stage of the transfer.
   enum class ReceiveStage : u8 {
     awaiting_chunk,  // waiting for a chunk
@@ -54,10 +59,8 @@ class SnapshotReceiver {
   std::optional<std::string> take(NodeId from, LogIndex index, Term term,
                                   const SnapshotChunk& chunk, const Options& options,
                                   bitcask::Store& store);
-  /// Does a bounded amount of work. Returns true if more work is ready. `records` is the state that
-  /// the snapshot would replace.
-  bool make_progress(Instant now, const bitcask::Records& records, bitcask::Store& store,
-                     bitcask::Output out);
+  /// Does a bounded amount of work. Returns true if more work is ready.
+  bool make_progress(Instant now, const OwnState& own, bitcask::Store& store, bitcask::Output out);
   /// Whether to request next_part() from the sender now. Returns true once per chunk.
   bool take_pending_chunk_request();
   /// REQUIRES: step() is complete.
@@ -88,10 +91,9 @@ class SnapshotReceiver {
   std::optional<std::string> load_state(const SnapshotChunk& chunk, const Options& options,
                                         bitcask::Store& store);
   bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
-  void buffer_key_records(const bitcask::Records& records, bitcask::Store& store);
-  void track_lost_value(const SnapshotKeyRecord& received, const bitcask::Records& records);
-  bool write_records(Instant now, const bitcask::Records& records, bitcask::Store& store,
-                     bitcask::Output out);
+  void buffer_key_records(const OwnState& own, bitcask::Store& store);
+  void track_lost_value(const SnapshotKeyRecord& received, const OwnState& own);
+  bool write_records(Instant now, const OwnState& own, bitcask::Store& store, bitcask::Output out);
 
   u64 file_bytes_;
   InstallCheckpoint install_progress_;
@@ -104,7 +106,7 @@ class SnapshotReceiver {
   std::vector<std::byte> state_;
   bitcask::Keydir keys_;  // keys received since the last hint file
   bitcask::Keydir received_expiries_;
-  bitcask::Keydir endangered_keys_;  // this node has their values, and the sender has lost them
+  bitcask::Keydir endangered_keys_;  // the sender has lost values that this node may have
   bitcask::FileWriter file_;
   std::vector<std::byte> record_write_buffer_;  // write buffer for `file_`
   bitcask::HintFileWriter hint_;

@@ -189,7 +189,7 @@ void SnapshotSender::start_value_reads(const bitcask::Store& store, bitcask::Out
        ++hint_entries_requested_) {
     HintEntry& entry = buffered_hint_entries_[hint_entries_requested_];
     entry.is_loaded = entry.packed_value_location == bitcask::HintEncoder::kErased ||
-                      entry.packed_value_location == bitcask::kCorruptValueLocation.pack();
+                      bitcask::is_lost_value(entry.packed_value_location);
     if (entry.is_loaded) continue;
     const auto location = bitcask::RecordLocation::unpack(entry.packed_value_location);
     // A merge has removed the file, so a later hint file has a newer location for this key.
@@ -213,7 +213,7 @@ void SnapshotSender::add_values() {
     HintEntry& entry = buffered_hint_entries_[hint_entries_added_];
     if (entry.key_bytes == SIZE_MAX) continue;
     const bool deleted = entry.packed_value_location == bitcask::HintEncoder::kErased;
-    const bool damaged = entry.packed_value_location == bitcask::kCorruptValueLocation.pack();
+    const bool damaged = bitcask::is_lost_value(entry.packed_value_location);
     encode({.key = Bytes{keys_}.subspan(entry.key_buffer_offset, entry.key_bytes),
             .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{entry.value},
             .damaged = damaged,
@@ -254,6 +254,7 @@ bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
       return bitcask::ReadStatus::handled;
     }
     corrupt_record_location_ = location;
+    corrupt_record_mark_ = store.mark_for(location, bytes.value_or(Bytes{}));
     return verdict == bitcask::ReadVerdict::corruption ? bitcask::ReadStatus::corruption
                                                        : bitcask::ReadStatus::failed;
   }

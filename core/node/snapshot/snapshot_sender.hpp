@@ -57,6 +57,10 @@ class SnapshotSender {
   [[nodiscard]] const bitcask::RecordLocation& corrupt_location() const {
     return corrupt_record_location_;
   }
+  /// The mark to put in its place.
+  [[nodiscard]] const bitcask::RecordLocation& corrupt_record_mark() const {
+    return corrupt_record_mark_;
+  }
 
  private:
   /// The stage of the current chunk.
@@ -112,12 +116,13 @@ class SnapshotSender {
   Instant resend_chunk_at_ = kNever;
   Instant last_follower_contact_;
   bitcask::RecordLocation corrupt_record_location_;
+  bitcask::RecordLocation corrupt_record_mark_;
   SNOWFLK_STATE(recipient_, index_, bytes_, transfer_started_at_, hints_, data_file_numbers_,
                 current_hint_index_, read_, hint_read_pending_, read_retries_, decoder_,
                 buffered_hint_entries_, hint_entries_requested_, hint_entries_added_, keys_, state_,
                 chunk_data_, piece_, next_entry_chunk_, next_entry_chunk_bytes_, current_chunk_,
                 chunk_stage_, is_last_chunk_, resend_chunk_at_, last_follower_contact_,
-                corrupt_record_location_);
+                corrupt_record_location_, corrupt_record_mark_);
 };
 
 }  // namespace snowflk::node

@@ -58,9 +58,7 @@ struct Store : Replica {
   void damage(std::string_view key) {
     records().put_uncached(as_bytes(key), bitcask::kCorruptValueLocation);
   }
-  bool is_damaged(std::string_view key) {
-    return records().find(as_bytes(key)).location == bitcask::kCorruptValueLocation;
-  }
+  bool is_damaged(std::string_view key) { return records().find(as_bytes(key)).location.is_lost(); }
 };
 
 TEST_CASE("an expired key is absent for every command before it is reaped") {

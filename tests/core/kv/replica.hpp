@@ -140,7 +140,7 @@ class Replica {
     }
   }
   void fetch(const bitcask::RecordLocation& location) {
-    if (location == bitcask::kCorruptValueLocation) return;
+    if (location.is_lost()) return;
     const auto found = bitcask::decode_record(Bytes{log_}.subspan(location.offset));
     REQUIRE(found.has_value());
     operands_.add(location, found->value);

@@ -148,11 +148,11 @@ std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
       {kind_and_body(frame_of(ClockReading{WallTime{9}, true})), "38 090000000000000001"},
       {kind_and_body(frame_of(ClockProbe{Term{2}, Instant{3}, WallTime{9}, true})),
        "39 02000000000000000300000000000000090000000000000001"},
-      {kind_and_body(frame_of(ValueRequest{LogIndex{7}, as_bytes("k")})),
-       "40 0700000000000000010000006b"},
+      {kind_and_body(frame_of(ValueRequest{LogIndex{7}, as_bytes("k"), true})),
+       "40 0700000000000000010000006b01"},
       {kind_and_body(frame_of(
-           ValueReply{LogIndex{7}, as_bytes("k"), true, true, WallTime{9}, as_bytes("v")})),
-       "41 0700000000000000010000006b010109000000000000000100000076"}};
+           ValueReply{LogIndex{7}, as_bytes("k"), true, false, true, WallTime{9}, as_bytes("v")})),
+       "41 0700000000000000010000006b01000109000000000000000100000076"}};
 }
 
 // A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.

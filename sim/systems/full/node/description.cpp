@@ -16,7 +16,7 @@ std::string printable_value(const node::Node& node, const Disk& disk,
   if (lookup.where == bitcask::KeyLookup::Where::memory) {
     return quote_if_needed(as_text(lookup.value));
   }
-  if (lookup.location == bitcask::kCorruptValueLocation) return "(damaged)";
+  if (lookup.location.is_lost()) return "(damaged)";
   std::vector<std::byte> bytes = disk.bytes_at(lookup.location);
   const auto record = node.store().check_record(lookup.location, bytes);
   return record ? quote_if_needed(as_text(record->value)) : "(not readable)";

@@ -21,7 +21,7 @@ u64 record_size_on_disk(const QuiescentProbe& probe, NodeId id, u64 slot) {
   const World& world = probe.world();
   if (!bitcask::Records::is_on_disk(slot)) return 0;
   const auto location = bitcask::RecordLocation::unpack(slot);
-  if (location == bitcask::kCorruptValueLocation) return 0;
+  if (location.is_lost()) return 0;
   std::vector<std::byte> bytes = world.host(id).disk.bytes_at(location);
   const auto record = full_node(world, id).store().check_record(location, bytes);
   return record ? record->bytes : 0;

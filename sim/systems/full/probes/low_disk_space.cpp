@@ -145,10 +145,6 @@ class FullDiskProbe {
   /// Returns true if merging some segment would fit in the free space and reclaim at least a third
   /// of its size.
   [[nodiscard]] bool has_cheap_merge(const node::Node& node, u64 last_segment) const {
-    // A lowered limit may split merges into tiny ones, whose padding and hint files fill the disk.
-    if (node.replica().records().keydir().size() > node.options().bounds.merge_records_max) {
-      return false;
-    }
     std::map<u64, u64> live_bytes_by_segment;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
       if (!bitcask::Records::is_on_disk(slot)) return;

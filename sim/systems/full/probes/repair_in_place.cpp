@@ -47,7 +47,7 @@ std::optional<CorruptionTarget> random_value_byte(const World& world, NodeId id,
   };
   std::vector<bitcask::RecordLocation> locations;
   full_node(world, id).replica().records().keydir().for_each([&](Bytes, u64 slot) {
-    if (!bitcask::Records::is_on_disk(slot) || slot == bitcask::kCorruptValueLocation.pack()) {
+    if (!bitcask::Records::is_on_disk(slot) || bitcask::is_lost_value(slot)) {
       return;
     }
     const auto location = bitcask::RecordLocation::unpack(slot);

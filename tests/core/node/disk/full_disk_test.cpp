@@ -54,6 +54,25 @@ TEST_CASE("on full disks, expiry and FLUSHALL make space for writes") {
   CHECK(fill_up(cluster) > keys * 3 / 4);
 }
 
+TEST_CASE("a merge that does not fit is retried in the space of the reserve") {
+  BenchCluster cluster = on_small_disks(1);
+  cluster.elect();
+  for (u32 key = 0; key < 50; ++key) cluster.ask(1, {"SET", std::to_string(key), filler()});
+  cluster.run(seconds(1));
+  for (u32 key = 0; key < 12; ++key) cluster.ask(1, {"DEL", std::to_string(key)});
+  cluster.run(seconds(1));
+  Host& host = cluster.host(1);
+  const u64 used = host.disk.used();
+  // Too little for the merge, but enough to take the reserve back as if the disk were not full.
+  host.disk.set_capacity(used + 400'000);
+  const auto changes = events_of<node::DiskFullChanged>(host);
+  cluster.step(1, node::Compact{});
+  cluster.run(seconds(1));
+  CHECK(events_of<node::DiskFullChanged>(host) > changes);
+  CHECK(host.disk.used() < used - 10 * filler().size());
+  CHECK(!cluster.node(1).is_full());
+}
+
 TEST_CASE("on full disks reads continue, and deletions make space for writes") {
   const u32 nodes = GENERATE(1U, 3U);
   const u64 segment_bytes = GENERATE(1ULL << 20, 64ULL << 20);  // The second exceeds the disk.
@@ -338,6 +357,24 @@ TEST_CASE("a snapshot install continues while the log holds many entries that wa
   cluster.run(seconds(3));
   CHECK(given_up(cluster.host(leader), node::SnapshotAbortReason::too_slow) == 0);
   CHECK(cluster.ask(leader, {"SET", "k", "last"}) == "+OK");
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a full follower keeps its data while the leader lacks a value") {
+  strand(300);
+  for (const u32 id : {leader, third}) {
+    const bitcask::Records& records = cluster.node(id).replica().records();
+    const_cast<bitcask::Records&>(records).put_uncached(as_bytes("7"),
+                                                        bitcask::kCorruptValueLocation);
+  }
+  cluster.step(leader, node::Compact{});
+  cluster.host(small).cut_off = false;
+  cluster.run(seconds(10));
+  CHECK(drops() == 0);
+
+  REQUIRE(cluster.ask(leader, {"SET", "7", filler()}) == "+OK");
+  cluster.run(seconds(10));
+  CHECK(drops() == 1);
+  check_all_serve();
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot that fits") {

@@ -16,11 +16,11 @@ Finding KeepsIntactValues::observe(const StepView& view) {
     if (!has_seen_lost_value_) return std::nullopt;
     intact_keys.clear();
     records.for_each([&](Bytes key, const bitcask::KeyLookup& found) {
-      if (found.location != bitcask::kCorruptValueLocation) intact_keys.emplace_back(as_text(key));
+      if (!found.location.is_lost()) intact_keys.emplace_back(as_text(key));
     });
   } else if (has_event<node::Started>(view.events)) {
     for (const std::string& key : std::exchange(intact_keys, {})) {
-      if (records.find(as_bytes(key)).location != bitcask::kCorruptValueLocation) continue;
+      if (!records.find(as_bytes(key)).location.is_lost()) continue;
       std::string what = "has installed a snapshot that lacks its value of the key ";
       append_value(what, key);
       return make_step_violation(view, "keeps_intact_values", what);

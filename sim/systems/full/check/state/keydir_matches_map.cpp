@@ -45,7 +45,7 @@ class KeydirComparison {
       if (as_text(lookup.value) != expected->second) {
         finding_ = key_violation(key, "has the value " + quoted(as_text(lookup.value), 40));
       }
-    } else if (lookup.location == bitcask::kCorruptValueLocation) {
+    } else if (lookup.location.is_lost()) {
       if (!allows_corruption_markers_) finding_ = key_violation(key, "is marked as damaged");
     } else {
       check_file(key, lookup.location, expected->second);
@@ -125,7 +125,7 @@ bool has_lost_value(const Host& host, std::string_view key) {
   const bitcask::KeyLookup lookup = full_node(host).replica().records().find(as_bytes(key));
   if (lookup.where != bitcask::KeyLookup::Where::file) return false;
   const bitcask::RecordLocation& record_location = lookup.location;
-  if (record_location == bitcask::kCorruptValueLocation) return true;
+  if (record_location.is_lost()) return true;
   std::vector<std::byte> bytes = host.disk.bytes_at(record_location);
   return !full_node(host).store().check_record(record_location, bytes);
 }

@@ -27,8 +27,7 @@ std::optional<u64> values_checksum(const node::Node& node, const Disk& disk) {
   node.replica().records().for_each([&](Bytes key, const bitcask::KeyLookup& lookup) {
     if (lookup.where == bitcask::KeyLookup::Where::memory) {
       sum += value_checksum(key, lookup.value);
-    } else if (const auto& value_location = lookup.location;
-               value_location == bitcask::kCorruptValueLocation) {
+    } else if (const auto& value_location = lookup.location; value_location.is_lost()) {
       all_readable = false;
     } else {
       bytes.resize(value_location.length);

@@ -25,8 +25,7 @@ bool manifest_lists_file(const bitcask::Manifest& manifest, bitcask::FileId file
 /// legitimately written again once the node has learned its size.
 bool is_large_record(u64 packed_location) {
   const auto location = bitcask::RecordLocation::unpack(packed_location);
-  return location != bitcask::kCorruptValueLocation &&
-         location.length > bitcask::RecordLocation::kUnsizedLength;
+  return !location.is_lost() && location.length > bitcask::RecordLocation::kUnsizedLength;
 }
 
 /// Describes what is wrong with the snapshot, or returns an empty string.
@@ -64,7 +63,7 @@ std::string snapshot_defect(const bitcask::Manifest& manifest, const Disk& disk)
   keys.for_each([&](Bytes, u64 packed_location) {
     const auto location = bitcask::RecordLocation::unpack(packed_location);
     const bitcask::FileId file = bitcask::data_file(location.segment);
-    if (location == bitcask::kCorruptValueLocation) return;
+    if (location.is_lost()) return;
     if (!manifest_lists_file(manifest, file)) {
       defect = "a key points into " + file_name(file) + ", which the manifest does not list";
     }
