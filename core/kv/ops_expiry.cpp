@@ -60,6 +60,10 @@ void run_getex(const CommandContext& call) {
 void run_ttl(const CommandContext& call) {
   const WallTime expiry = call.keys.expiry_time_of(call.key());
   if (expiry == kNoExpiry) return call.reply.integer(call.keys.has(call.key()) ? -1 : -2);
+  // The expiry time of an indeterminate key (damage.hpp) is only a marker.
+  if (expiry == bitcask::kMaxExpiry && call.state.records().find(call.key()).location.is_lost()) {
+    return call.reply.integer(-1);
+  }
   const i64 ms = expiry.value - origin_ms(call);
   call.reply.integer(call.command.has(kInSeconds) ? ms / 1000 + ms % 1000 / 500 : ms);
 }

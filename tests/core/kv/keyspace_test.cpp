@@ -223,6 +223,7 @@ TEST_CASE("what depends on a damaged value is marked, and never guessed") {
   db("INCR c");
   db.exec(watched + "SET h 1");
   for (const char* key : {"a", "e", "f", "g", "h"}) CHECK(db.is_damaged(key));
+  CHECK(db("TTL e") == "-1");
   db("SET a 3");
   CHECK(db.exec("MGET a d;TTL a;DEL e") == "3 1 -1 1");
 }
