@@ -1,7 +1,6 @@
 // Validates incoming peer frames and dispatches each message to the responsible component.
 #include "core/base/assert.hpp"
 #include "core/node/api/advice.hpp"
-#include "core/node/membership/second_history.hpp"
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
@@ -41,7 +40,16 @@ void Parts::on(const Context& context, const FrameReceived& input) {
   if (const auto* type_version = std::get_if<wire::TypeVersion>(&frame->body)) {
     return membership_.type_versions().on_frame(context, from, *type_version);
   }
+  if (const auto* other = std::get_if<wire::OtherHistory>(&frame->body)) {
+    return on_other_history(context, from, *other);
+  }
   if (const auto peer_message = membership_.decode_handshake(context, *frame)) {
+    // An earlier release does not tell its age, but was there first.
+    if (frame->minor < wire::OtherHistory::kMinProtocolVersion &&
+        membership_.directories().is_from_other_history(*peer_message)) {
+      on_other_history(context, from, {membership_.directories().own(), WallTime{}});
+      if (phase_ == Phase::stopped) return;
+    }
     const auto* directories = std::get_if<wire::Directories>(&frame->body);
     return on_directory_handshake(context, *peer_message,
                                   directories != nullptr && directories->asks);
@@ -60,9 +68,7 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
     // added later keep running. The two logs would then hold different entries with the same index
     // and term, which Raft cannot detect.
     const DirectoryTable& table = membership_.directories().table();
-    if (peer_message.table.has_membership_changed() &&
-        (!table.has_membership_changed() ||
-         are_from_different_histories(table, peer_message.table))) {
+    if (peer_message.table.has_membership_changed() && !table.has_membership_changed()) {
       return halt(context, HaltKind::refused,
                   "the cluster of member " + std::to_string(peer_message.from.value) +
                       " expects a different data directory for this node, and has changed its "
@@ -76,6 +82,19 @@ void Parts::on_directory_handshake(const Context& context, const PeerHandshake& 
   update_phase(context);
 }
 
+void Parts::on_other_history(const Context& context, NodeId from, const wire::OtherHistory& other) {
+  const MemberDirectories& directories = membership_.directories();
+  if (other.directory != directories.own() ||
+      !directories.has_bootstrapped_after(other.created_at)) {
+    return;
+  }
+  halt(context, HaltKind::refused,
+       "this node has bootstrapped a second cluster: member " + std::to_string(from.value) +
+           " belongs to an older one with the same id (if you discarded that one, see "
+           "MEMBERS.md). " +
+           std::string{kRejoinAdvice});
+}
+
 constexpr Overloaded kIgnoredWhileRunning{
     [](const wire::RepairReply&) {},  // Late replies to a finished repair.
     [](const wire::RebuildReply&) {},
@@ -83,6 +102,7 @@ constexpr Overloaded kIgnoredWhileRunning{
     [](const wire::Ping&) {},
     [](const wire::Introduction&) {},
     [](const wire::Directories&) {},
+    [](const wire::OtherHistory&) {},
     [](const wire::Report&) {},
     [](const wire::ReplicatedTypeInfo&) {},
     [](const wire::TypeVersion&) {},

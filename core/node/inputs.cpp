@@ -44,7 +44,7 @@ bool Parts::can_defer_poll(const Context& context, const Input& input) const {
 void Parts::on(const Context& context, const Booted& input) {
   SNOWFLK_ASSERT(phase_ == Phase::booting);
   random_ = Prng(input.entropy, options_.self.value, 1);
-  membership_.open(options_, input);
+  membership_.open(context, input);
   store_ = bitcask::Store(store_options(options_, input.entropy, membership_.directories().own()));
   applier_ = Applier(*options_.type, records_options(options_, input.entropy), options_.version);
   listing_.open(input.files);

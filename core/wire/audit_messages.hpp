@@ -65,4 +65,16 @@ struct LastAcknowledged {
   }
 };
 
+/// Answers the handshake of a node from another cluster with the same id. The younger of the two
+/// clusters was bootstrapped by mistake (core/node/membership/second_history.hpp).
+struct OtherHistory {
+  static constexpr std::string_view kName = "other_history";
+  static constexpr u8 kFrameKind = 42;
+  static constexpr u16 kMinProtocolVersion = 7;
+  u64 directory = 0;    // the receiver's directory id, from its handshake
+  WallTime created_at;  // when the sender's directory was created; 0: before release 0.5
+  SNOWFLK_FIELDS(OtherHistory, directory, created_at);
+  [[nodiscard]] constexpr bool is_possible() const { return directory != 0; }
+};
+
 }  // namespace snowflk::wire

@@ -286,7 +286,7 @@ using Message =
                  InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply,
                  DiskSpaceStatus, CompareRequest, CompareReply, ComparisonResult, LastAcknowledged,
                  InstallState, FollowerBehind, NoDiskSpace, Directories, Report, TypeVersion,
-                 ClockReading, ClockProbe, ValueRequest, ValueReply>;
+                 ClockReading, ClockProbe, ValueRequest, ValueReply, OtherHistory>;
 
 /// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {

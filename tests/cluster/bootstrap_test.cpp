@@ -60,5 +60,58 @@ TEST_CASE("a second cluster stops when it meets the first, even if it has grown 
   }
 }
 
+TEST_CASE("the first cluster keeps serving when it meets a member that the second one added") {
+  GrowingCluster cluster;
+  const std::string& data = cluster.node(1).data;
+  cluster.kill(1);
+  std::filesystem::rename(data, cluster.path("original"));
+  cluster.found();
+  REQUIRE(answers(cluster.node(1), {"TYPE", "first"}, "none"));
+  cluster.join(2, 1);
+  REQUIRE(cluster.ends_with_line(1, "member add 2 --learner", "voters: 1; learners: 2"));
+  REQUIRE(answers(cluster.node(2), {"TYPE", "first"}, "none"));
+  cluster.kill(1);
+  std::filesystem::remove_all(data);
+  std::filesystem::rename(cluster.path("original"), data);
+  cluster.restart_first();
+  REQUIRE(tells(cluster.node(2), "does not count toward a quorum"));
+  CHECK(!cluster.node(1).process->wait(1'000));
+  CHECK(answers(cluster.node(1), {"GET", "first"}, "yes"));
+}
+
+TEST_CASE("a second cluster stops although neither has changed its membership") {
+  GrowingCluster cluster;
+  cluster.kill(1);
+  const std::string peers =
+      "1=" + cluster.peer_at(1) + ",2=" + cluster.peer_at(2) + ",3=" + cluster.peer_at(3);
+  const auto start = [&](u32 id, GrowingCluster::Words flags) {
+    flags.insert(flags.end(),
+                 {"--cluster-id", "7", "--node-id", std::to_string(id), "--peers", peers});
+    cluster.start(id, flags);
+  };
+  const auto bootstrap = [&](const char* history) {
+    for (const u32 id : {1U, 2U, 3U}) {
+      cluster.kill(id);
+      std::filesystem::remove_all(cluster.node(id).data);
+    }
+    for (const u32 id : {1U, 2U, 3U}) start(id, {"--bootstrap"});
+    for (const u32 id : {1U, 2U, 3U}) {
+      REQUIRE(answers(cluster.node(id), {"SET", "history", history}, "OK"));
+    }
+    cluster.kill(3);
+  };
+  bootstrap("first");
+  std::filesystem::rename(cluster.node(3).data, cluster.path("original"));
+  bootstrap("second");
+  std::filesystem::remove_all(cluster.node(3).data);
+  std::filesystem::rename(cluster.path("original"), cluster.node(3).data);
+  start(3, {});
+  for (const u32 id : {1U, 2U}) {
+    CHECK(cluster.node(id).process->wait(20'000));
+    CHECK(std::filesystem::exists(cluster.node(id).data + "/REFUSED"));
+  }
+  CHECK(!cluster.node(3).process->wait(500));
+}
+
 }  // namespace
 }  // namespace snowflk::real::test

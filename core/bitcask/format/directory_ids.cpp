@@ -11,6 +11,8 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
+constexpr u32 kAgeMagic = 0x45474146;  // "FAGE"
+constexpr u64 kAgeBytes = kEnvelopeBytes + sizeof(i64);
 // The fixed fields before the array of ids; directory_ids.hpp shows their layout.
 constexpr u64 kHeaderBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
@@ -74,6 +76,13 @@ bool decode_extension(Bytes bytes, DirectoryIds& result) {
                             static_cast<u64>(result.promise.value)});
 }
 
+WallTime decode_created_at(Bytes file) {
+  const auto age =
+      open_envelope(kAgeMagic, file.subspan(std::min<u64>(file.size(), kDiskSectorBytes)));
+  if (!age || age->size() != kAgeBytes) return {};
+  return trace::loaded<WallTime>(age->data() + kEnvelopeBytes);
+}
+
 std::optional<DirectoryIds> decode_file(Bytes file) {
   const auto envelope = open_envelope(kIdsMagic, file);
   if (!envelope || envelope->size() < kHeaderBytes) return std::nullopt;
@@ -105,6 +114,7 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
   const bool counters_valid = counters_in_range(
       {decoded.generation, decoded.lost_votes_up_to_term.value, decoded.as_of.value});
   if (decoded.generation == 0 || !counters_valid) return std::nullopt;
+  decoded.created_at = decode_created_at(file);
   return decoded;
 }
 
@@ -159,13 +169,18 @@ void encode_directory_ids(const DirectoryIds& ids, MutableBytes file) {
   const std::size_t end = kHeaderBytes + ids.ids.size() * 8;
   std::ranges::copy(extension, cursor + end);
   seal_envelope(kIdsMagic, file.first(end + extension.size()));
+  if (ids.created_at == WallTime{}) return;
+  const MutableBytes age = file.subspan(kDiskSectorBytes, kAgeBytes);
+  trace::store(age.data() + kEnvelopeBytes, ids.created_at);
+  seal_envelope(kAgeMagic, age);
 }
 
 std::optional<DirectoryIds> decode_directory_ids(Bytes files) {
   std::optional<DirectoryIds> newest;
   for (u64 number = 0; number < kIdsFiles; ++number) {
     auto decoded = decode_file(ids_file_contents(files, number));
-    if (decoded && (!newest || decoded->generation > newest->generation)) {
+    if (decoded && (!newest || std::pair{decoded->generation, decoded->created_at} >
+                                   std::pair{newest->generation, newest->created_at})) {
       newest = std::move(decoded);
     }
   }

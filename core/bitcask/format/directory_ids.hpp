@@ -31,6 +31,11 @@
 //   known = member u32 | id u64 | is_first bool    is_first: not a replacement directory
 //   id    = 63 bits. Odd, unless the directory was restored from a backup: then it is even, and
 //           bits 32 to 62 are a hash of the end of the backup's log
+//
+// The second sector may hold another structure, which releases before 0.5 ignore and erase:
+//
+//   age = envelope "FAGE" |
+//     16  created_ms i64     the wall clock time at which the directory was created
 #pragma once
 
 #include <optional>
@@ -95,9 +100,12 @@ struct DirectoryIds {
   /// this index are ignored.
   LogIndex restored{};
   Duration promise{};  // longest leader lease (promise not to vote) this node may have granted
+
+  /// When the directory was created; 0 if by a restore, or by a release before 0.5.
+  WallTime created_at{};
   SNOWFLK_STATE(generation, identity, begun, early, had_log_before_id, state_has_diverged,
                 suspect_slice_midpoint, lost_votes_up_to_term, as_of, ids, founders, members,
-                as_of_term, restored, promise);
+                as_of_term, restored, promise, created_at);
   friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
 };
 

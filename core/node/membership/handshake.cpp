@@ -15,11 +15,13 @@ Membership::Membership(const Options& options)
       versions_(options.voters, options.self, options.version, options.first_version),
       type_versions_(options) {}
 
-void Membership::open(const Options& options, const Booted& input) {
+void Membership::open(const Context& context, const Booted& input) {
+  const Options& options = context.options;
   if (!supports_directory_ids(options)) return directories_.disable_id_checks();
   ids_writer_.open(input.files, input.ids);
-  directories_.open(bitcask::decode_directory_ids(input.ids),
-                    directory_id_entropy(options, input.entropy));
+  directories_.open(
+      bitcask::decode_directory_ids(input.ids), directory_id_entropy(options, input.entropy),
+      options.version >= wire::OtherHistory::kMinProtocolVersion ? context.wall : WallTime{});
   if (options.clears_suspected_divergence) directories_.set_suspect_slice(0);
 }
 
@@ -98,6 +100,10 @@ bool Membership::on_directory_handshake(const Context& context, const PeerHandsh
     return false;
   }
   const NodeId from = peer_message.from;
+  if (directories_.is_from_other_history(peer_message) &&
+      context.options.version >= wire::OtherHistory::kMinProtocolVersion) {
+    context.send(from, wire::OtherHistory{peer_message.own, directories_.created_at()});
+  }
   if (context.phase == Phase::refusing) {
     if (directories_.begun()) directories_.on_handshake(peer_message);
     if (asks && peer_message.begun && !peer_message.damaged) send_handshake(context, from);

@@ -38,7 +38,8 @@ void MemberDirectories::set_own_id(u64 id) {
 
 // ---- Persistence -------------------------------------------------------------------------------
 
-void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
+void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 entropy,
+                             WallTime now) {
   if (found && found->identity == identity_) {
     if (found->founders.empty() && found->ids.size() == initial_members_.size()) {
       for (std::size_t at = 0; at < initial_members_.size(); ++at) {
@@ -54,6 +55,7 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
   if (latest_state_.own == 0) {
     latest_state_ = durable_state_;
     set_own_id(bitcask::directory_id(entropy));
+    latest_state_.created_at = now;
     // A single member has no peers that must confirm its id.
     latest_state_.begun = initial_members_.size() == 1 && !joins_existing_cluster_;
     return;
@@ -67,6 +69,7 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
   latest_state_.lost_votes_up_to_term = found->lost_votes_up_to_term;
   latest_state_.restored = found->restored;
   latest_state_.promise = found->promise;
+  latest_state_.created_at = found->created_at;
   latest_state_.table.as_of = found->as_of;
   latest_state_.table.as_of_term = found->as_of_term;
   durable_state_ = state_being_written_ = latest_state_;
@@ -88,7 +91,8 @@ std::optional<bitcask::DirectoryIds> MemberDirectories::begin_persist() {
                             .ids = {},
                             .as_of_term = table.as_of_term,
                             .restored = latest_state_.restored,
-                            .promise = latest_state_.promise};
+                            .promise = latest_state_.promise,
+                            .created_at = latest_state_.created_at};
   if (table.has_membership_changed() || (joins_existing_cluster_ && !latest_state_.begun)) {
     ids.ids = {latest_state_.own};
     ids.founders = initial_members_;
@@ -110,6 +114,7 @@ void MemberDirectories::on_persisted() {
 void MemberDirectories::mark_predates_directory_ids() {
   if (has_stored_id()) return;
   latest_state_.early = true;
+  latest_state_.created_at = {};
   latest_state_.begun = true;
 }
 
@@ -163,22 +168,26 @@ const PeerHandshake* MemberDirectories::handshake_of(NodeId member) const {
 }
 
 /// A peer whose table is at least as recent as ours is authoritative for this node's directory id.
-/// Indexes of different histories are not comparable. There, the node that bootstrapped yields: a
-/// cluster that knows it by another directory must have existed before.
+/// Indexes of different histories are not comparable.
 bool MemberDirectories::is_replaced(const PeerHandshake& peer_handshake) const {
-  if (!begun() || !peer_handshake.begun) return false;
-  if (are_from_different_histories(table(), peer_handshake.table)) {
-    const bool has_bootstrapped =
-        is_initial_member(identity_.node) && latest_state_.lost_votes_up_to_term == Term{};
-    return has_bootstrapped && peer_handshake.table.has_membership_changed() &&
-           peer_handshake.table.find(identity_.node) != nullptr;
-  }
+  if (!begun() || !peer_handshake.begun || is_from_other_history(peer_handshake)) return false;
   if (peer_handshake.restored != restored()) return false;
   if (peer_handshake.table.as_of == LogIndex{} || peer_handshake.table.as_of < as_of()) {
     return false;
   }
   const u64 recorded = peer_handshake.table.id_of(identity_.node);
   return recorded != 0 && recorded != own();
+}
+
+bool MemberDirectories::is_from_other_history(const PeerHandshake& peer_handshake) const {
+  return begun() && peer_handshake.begun &&
+         are_from_different_histories(table(), peer_handshake.table);
+}
+
+bool MemberDirectories::has_bootstrapped_after(WallTime time) const {
+  const bool has_bootstrapped =
+      begun() && is_initial_member(identity_.node) && latest_state_.lost_votes_up_to_term == Term{};
+  return has_bootstrapped && created_at() != WallTime{} && created_at() > time;
 }
 
 bool MemberDirectories::refuses(NodeId member) const {

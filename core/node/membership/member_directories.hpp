@@ -42,7 +42,7 @@ class MemberDirectories {
 
   /// Loads the persisted ids. If there are none, generates a new id from `entropy`. Peers then see
   /// a new directory, even if only the id files were lost.
-  void open(std::optional<bitcask::DirectoryIds> found, u64 entropy);
+  void open(std::optional<bitcask::DirectoryIds> found, u64 entropy, WallTime now = {});
   /// Records that a release without directory ids created this directory, so that it may
   /// participate immediately. No effect if open() found ids.
   void mark_predates_directory_ids();
@@ -55,6 +55,11 @@ class MemberDirectories {
   [[nodiscard]] bool had_log_before_directory_id() const { return latest_state_.had_log_before_id; }
   /// Whether `peer_handshake` proves that another directory has replaced this one.
   [[nodiscard]] bool is_replaced(const PeerHandshake& peer_handshake) const;
+  /// Whether the peer belongs to another cluster with the same id (second_history.hpp).
+  [[nodiscard]] bool is_from_other_history(const PeerHandshake& peer_handshake) const;
+  /// Whether this node has bootstrapped its cluster after another directory was created at `time`.
+  [[nodiscard]] bool has_bootstrapped_after(WallTime time) const;
+  [[nodiscard]] WallTime created_at() const { return latest_state_.created_at; }
   /// Whether the state has diverged and must be rebuilt (comparison.hpp). Persisted.
   [[nodiscard]] bool state_has_diverged() const { return latest_state_.state_has_diverged; }
   void set_diverged(bool state_has_diverged) {
@@ -152,9 +157,10 @@ class MemberDirectories {
     Term lost_votes_up_to_term{};
     LogIndex restored{};
     Duration promise{};
+    WallTime created_at{};
     DirectoryTable table{};
     SNOWFLK_STATE(own, begun, early, had_log_before_id, state_has_diverged, suspect_slice_midpoint,
-                  lost_votes_up_to_term, restored, promise, table);
+                  lost_votes_up_to_term, restored, promise, created_at, table);
     friend bool operator==(const PersistedState&, const PersistedState&) = default;
   };
 

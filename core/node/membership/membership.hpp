@@ -60,7 +60,7 @@ class Membership {
 
   // ---- Directories (handshake.cpp) -------------------------------------------------------
 
-  void open(const Options& options, const Booted& input);
+  void open(const Context& context, const Booted& input);
   /// Returns whether the directory ids that open() loaded are known to be durable. If not, starts
   /// making them so.
   bool ensure_directory_ids_durable(const Context& context) {

@@ -1,5 +1,9 @@
 // Recognizes a second cluster with the same id, which initial members create if they bootstrap
 // again after losing their disks.
+//
+// The two clusters are alike in everything but their age, and either may have changed its
+// membership. A node that has bootstrapped therefore stops if the other cluster has a directory
+// that is older than its own (docs/adr/0019).
 #pragma once
 
 #include "core/node/membership/directory_table.hpp"

@@ -152,7 +152,9 @@ std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
        "40 0700000000000000010000006b01"},
       {kind_and_body(frame_of(
            ValueReply{LogIndex{7}, as_bytes("k"), true, false, true, WallTime{9}, as_bytes("v")})),
-       "41 0700000000000000010000006b01000109000000000000000100000076"}};
+       "41 0700000000000000010000006b01000109000000000000000100000076"},
+      {kind_and_body(frame_of(OtherHistory{5, WallTime{9}})),
+       "42 05000000000000000900000000000000"}};
 }
 
 // A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.

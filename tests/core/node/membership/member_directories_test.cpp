@@ -101,6 +101,7 @@ TEST_CASE("of two histories, only the node that has bootstrapped yields") {
     disk.members = members;
     disk.as_of = LogIndex{as_of};
     disk.as_of_term = Term{1};
+    disk.created_at = WallTime{members.front().id == 11 ? 1'000 : 2'000};
     MemberDirectories directories{identity, disk.founders};
     directories.open(disk, 0);
     return directories;
@@ -115,7 +116,10 @@ TEST_CASE("of two histories, only the node that has bootstrapped yields") {
   const u64 second_as_of = GENERATE(5U, 50U);
   MemberDirectories original = member_of(2, first, 10);
   const MemberDirectories bootstrapped = member_of(1, second, second_as_of);
-  CHECK(bootstrapped.is_replaced(handshake_of(2, original)));
+  CHECK(bootstrapped.is_from_other_history(handshake_of(2, original)));
+  CHECK(bootstrapped.has_bootstrapped_after(original.created_at()));
+  CHECK_FALSE(member_of(1, first, 10).has_bootstrapped_after(bootstrapped.created_at()));
+  CHECK_FALSE(member_of(joined, second, second_as_of).has_bootstrapped_after(WallTime{}));
   CHECK_FALSE(original.is_replaced(handshake_of(1, bootstrapped)));
   original.on_handshake(handshake_of(1, bootstrapped));
   original.on_handshake(handshake_of(joined, member_of(joined, second, second_as_of)));
