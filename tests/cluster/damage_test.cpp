@@ -129,7 +129,9 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   INFO(cluster.logs());
   auto& nodes = cluster.nodes();
   restore_all_as(77, scratch, cluster, "b --members 1,2,3");
-  const std::string refusal = "MISCONF the value of a key is damaged: delete or overwrite the key";
+  const std::string refusal =
+      "MISCONF the value of a key is damaged: unless another member restores it, delete or "
+      "overwrite the key";
   for (const LocalNode& node : nodes) {
     CHECK(answers(node, {"GET", "other"}, "fine"));
     CHECK(answers(node, {"GET", "victim"}, refusal));

@@ -206,8 +206,13 @@ void Merger::start_copying(Store& store, Output out) {
   }
   next_relocation_ = 0;
   read_relocations_end_ = 0;
+  // The input files are removed only by the next snapshot, so its hint file must fit too.
+  u64 headroom = store.sizes().headroom;
+  for (const FileUsage& usage : file_usages_) {
+    if (usage.is_merge_input && headroom != 0) headroom += usage.hint_row_bytes / 2;
+  }
   const u64 number = store.allocate_file_number();
-  file_.create({FileKind::merged, number}, merged_file_size(bytes), out, store.sizes().headroom);
+  file_.create({FileKind::merged, number}, merged_file_size(bytes), out, headroom);
   unwritten_output_.clear();
   encode_merged_header({.identity = store.identity(), .number = number}, unwritten_output_);
   written_crc_ = read_crc_ = 0;

@@ -12,7 +12,7 @@ std::string corrupt_value_error(const bitcask::RecordLocation& location) {
     text += " (" + bitcask::file_name(bitcask::data_file(location.segment)) + " at offset " +
             std::to_string(location.offset) + ")";
   }
-  return text + ": delete or overwrite the key";
+  return text + ": unless another member restores it, delete or overwrite the key";
 }
 
 std::optional<bitcask::RecordLocation> ValueLoader::damaged() const {

@@ -81,10 +81,8 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
   awaited_members_ = unresponsive_members_ = 0;
   term_ = {};  // Makes a leader schedule an early round.
   round_deadline_ = kNever;
-  // Removed members no longer count as diverged. But a leader leads until its own removal is
-  // committed, and must not send its state meanwhile.
-  std::erase_if(result_.differing,
-                [&](NodeId member) { return member != self_ && !members.has(member); });
+  // Removed members no longer count as diverged.
+  std::erase_if(result_.differing, [&](NodeId member) { return !members.has(member); });
   if (result_.agreement == Agreement::outvoted && result_.differing.empty()) result_ = {};
 }
 

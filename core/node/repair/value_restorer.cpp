@@ -11,6 +11,8 @@ namespace {
 
 /// The pause between two passes, in maximum election timeouts for each million keys.
 constexpr u64 kTimeoutsBetweenPasses = 4;
+/// Further corrupt records replace the oldest, which is found again when its key is next read.
+constexpr std::size_t kCorruptRecordsMax = 256;
 
 bool is_responsive_peer(const Context& context, NodeId member) {
   return member != context.options.self && !Membership::is_unreachable(context, member);
@@ -35,18 +37,22 @@ std::optional<machine::RestoredValue> proven_state(const wire::ValueReply& reply
 
 void ValueRestorer::on_corrupt_value(const bitcask::RecordLocation& location) {
   if (is_lost(location)) return;
-  corrupt_record_ = location;
+  if (corrupt_records_.size() == kCorruptRecordsMax)
+    corrupt_records_.erase(corrupt_records_.begin());
+  corrupt_records_.push_back(location);
   has_found_lost_value_ = true;  // A pass in flight may be beyond its key.
   next_pass_at_ = {};
 }
 
 bool ValueRestorer::is_lost(const bitcask::RecordLocation& location) const {
-  return location.is_lost() || (corrupt_record_ && corrupt_record_->is_same_record(location));
+  return location.is_lost() || std::ranges::any_of(corrupt_records_, [&](const auto& it) {
+           return it.is_same_record(location);
+         });
 }
 
 void ValueRestorer::make_progress(const Context& context, const Membership& membership,
                                   bool may_append) {
-  const bool has_lost_values = corrupt_record_ || context.records().lost_values() != 0;
+  const bool has_lost_values = !corrupt_records_.empty() || context.records().lost_values() != 0;
   const bool can_restore =
       has_lost_values && may_append && context.is_leader() &&
       membership.is_version_active(*context.raft, wire::ValueRequest::kMinProtocolVersion) &&
@@ -74,7 +80,7 @@ void ValueRestorer::make_progress(const Context& context, const Membership& memb
 void ValueRestorer::search(const Context& context) {
   const bitcask::Keydir& keydir = context.records().keydir();
   if (keys_.empty() && next_table_ >= keydir.table_number_limit()) {
-    if (!has_found_lost_value_) corrupt_record_.reset();
+    if (!has_found_lost_value_) corrupt_records_.clear();
     const u64 timeouts = kTimeoutsBetweenPasses * (1 + keydir.size() / 1'000'000);
     deadline_ = next_pass_at_ =
         context.now + context.options.election_timeout_max * static_cast<i64>(timeouts);

@@ -45,13 +45,13 @@ class ValueRestorer {
   Stage stage_ = Stage::idle;
   Instant deadline_ = kNever;  // start of the next pass, or timeout of the request
   Instant next_pass_at_;
-  std::optional<bitcask::RecordLocation> corrupt_record_;
-  bool has_found_lost_value_ = false;  // in the current pass
+  std::vector<bitcask::RecordLocation> corrupt_records_;  // of keys that are not marked
+  bool has_found_lost_value_ = false;                     // in the current pass
   std::size_t next_table_ = 0;
   std::vector<std::string> keys_;  // the lost keys of one table; the last is being requested
   LogIndex requested_index_;
   std::vector<NodeId> awaited_members_;
-  SNOWFLK_STATE(stage_, deadline_, next_pass_at_, corrupt_record_, has_found_lost_value_,
+  SNOWFLK_STATE(stage_, deadline_, next_pass_at_, corrupt_records_, has_found_lost_value_,
                 next_table_, keys_, requested_index_, awaited_members_);
 };
 

@@ -166,11 +166,9 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
   const bitcask::Store& store = context.store;
   const raft::Raft& raft = *context.raft;
   const LogIndex commit = raft.commit_index();
-  // A follower may have the last copy of a lost value, or of one that a sole voter has not read
-  // yet.
-  const bool may_lack_values = context.is_only_voter() || context.records().lost_values() != 0;
+  // A follower may have the last copy of a lost value.
   const bool can_rebuild = membership.can_compact(context.options, raft) && !node_status.is_full &&
-                           !node_status.is_state_suspect && !may_lack_values;
+                           !node_status.is_state_suspect && context.records().lost_values() == 0;
   for (const NodeId voter : context.members.ids()) {
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
@@ -201,10 +199,11 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
 }
 
 /// Returns the last committed index stored on a healthy majority that excludes `follower`, or 0.
+/// A sole voter's copy may be corrupt without its knowledge, so a learner must have the entry too.
 LogIndex CatchUp::quorum_match_without(const Context& context, NodeId follower) const {
   SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(follower != context.options.self);
-  const LogIndex quorum_index = context.members.majority_reached([&](NodeId voter) {
+  const auto stored_on = [&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
     const bool is_healthy =
         context.now - progress.last_contact < context.options.election_timeout_min &&
@@ -214,8 +213,13 @@ LogIndex CatchUp::quorum_match_without(const Context& context, NodeId follower) 
     const bool counts_for_quorum =
         voter != follower && (is_healthy || voter == context.options.self);
     return counts_for_quorum ? progress.match_index : LogIndex{};
-  });
-  return std::min(quorum_index, context.raft->commit_index());
+  };
+  LogIndex second_copy;
+  for (const NodeId member : context.members.ids()) {
+    if (member != context.options.self) second_copy = std::max(second_copy, stored_on(member));
+  }
+  const LogIndex quorum_index = context.members.majority_reached(stored_on);
+  return std::min({quorum_index, second_copy, context.raft->commit_index()});
 }
 
 bool CatchUp::on_reply(const Context& context, NodeId from,

@@ -18,11 +18,10 @@ bool can_safely_drop_data(const Context& context, const wire::FollowerBehind& no
   return node_status.can_be_rebuilt;
 }
 
-/// Whether the node has unapplied entries, or files that it could not load.
-bool has_unknown_values(const Context& context) {
-  if (context.raft) return context.replica.applied() < context.store.last_index();
+bool has_no_data(const Context& context) {
+  if (context.raft) return context.store.last_index() == LogIndex{};
   const bitcask::Corruption* corruption = context.store.corruption();
-  return corruption == nullptr || corruption->rule != bitcask::rules::kDataDropped;
+  return corruption != nullptr && corruption->rule == bitcask::rules::kDataDropped;
 }
 
 }  // namespace
@@ -116,7 +115,7 @@ void Installer::make_progress(const Context& context, Term term) {
   SNOWFLK_ASSERT(is_active() && !is_installing());
   const bool is_obsolete = context.raft && context.has_entry(receiver_.index(), receiver_.term());
   if (is_obsolete && receiver_.can_discard_transfer()) return receiver_.drop(context.store);
-  const SnapshotReceiver::OwnState own{context.records(), has_unknown_values(context)};
+  const SnapshotReceiver::OwnState own{context.records(), has_no_data(context)};
   is_mid_write_ = receiver_.make_progress(context.now, own, context.store, context.out());
   if (receiver_.step() == SnapshotReceiver::ReceiveStage::complete && !is_obsolete) {
     context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});

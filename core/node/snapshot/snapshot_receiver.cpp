@@ -107,9 +107,8 @@ void SnapshotReceiver::track_lost_value(const SnapshotKeyRecord& received, const
     if (endangered_keys_.size() != 0) endangered_keys_.erase(received.key);
     return;
   }
-  const bitcask::KeyLookup found = own.records.find(received.key);
-  const bool is_absent = found.where == bitcask::KeyLookup::Where::absent;
-  if (is_absent ? own.has_unknown_values : !found.location.is_lost()) {
+  // The value may be under another key, in an unapplied entry, or in files that did not load.
+  if (!own.is_empty && !own.records.find(received.key).location.is_lost()) {
     endangered_keys_.put(received.key, 0);
   }
 }

@@ -21,7 +21,7 @@ class SnapshotReceiver {
   /// The state that the snapshot would replace.
   struct OwnState {
     const bitcask::Records& records;
-    bool has_unknown_values = false;  // the node's files may hold values that `records` lacks
+    bool is_empty = false;  // the node has neither a log nor a snapshot
   };
   /// The stage of the transfer.
   enum class ReceiveStage : u8 {

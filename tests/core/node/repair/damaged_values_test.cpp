@@ -184,7 +184,7 @@ TEST_CASE("a snapshot brings the mark of a damaged value to a follower") {
   const u32 away = leader % 3 + 1;
   cluster.run(milliseconds(100));
   cluster.host(away).cut_off = true;
-  for (const u32 id : {leader, away % 3 + 1}) {  // as after a restore
+  for (const u32 id : {1U, 2U, 3U}) {  // as after a restore
     const bitcask::Records& records = cluster.node(id).replica().records();
     const_cast<bitcask::Records&>(records).put_uncached(as_bytes("victim"),
                                                         bitcask::kCorruptValueLocation);
