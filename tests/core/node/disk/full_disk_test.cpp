@@ -73,6 +73,44 @@ TEST_CASE("a merge that does not fit is retried in the space of the reserve") {
   CHECK(!cluster.node(1).is_full());
 }
 
+TEST_CASE("snapshots without changed keys do not accumulate hint files") {
+  BenchCluster cluster{1};
+  cluster.elect();
+  cluster.ask(1, {"SET", "k", "v"});
+  for (int round = 0; round < 8; ++round) {
+    cluster.ask(1, {"DEL", "missing"});
+    cluster.step(1, node::Compact{});
+    cluster.run(milliseconds(200));
+    REQUIRE(cluster.node(1).store().snapshot() == cluster.node(1).applied_index());
+  }
+  // The key, its new location after a merge, and the last state.
+  CHECK(cluster.node(1).store().manifest().hints.size() <= 3);
+}
+
+TEST_CASE("a snapshot gives up its hint of all keys if that takes the last free space") {
+  BenchCluster cluster{1, 1ULL << 20, [](Host& host) { host.options.bounds.hints_max = 2; }};
+  cluster.elect();
+  const bitcask::Store& store = cluster.node(1).store();
+  const auto snapshot = [&] {
+    cluster.step(1, node::Compact{});
+    cluster.run(milliseconds(200));
+  };
+  for (int key = 0; key < 200; ++key) {
+    cluster.ask(1, {"SET", std::string(100, 'k') + std::to_string(key), "v"});
+  }
+  snapshot();
+  const u64 all_keys_bytes = store.manifest().hints.front().bytes;
+  cluster.ask(1, {"SET", "k", "second hint file"});
+  snapshot();
+  REQUIRE(store.manifest().hints.size() == 2);
+  cluster.ask(1, {"SET", "k", "third hint file"});
+  cluster.run(milliseconds(200));
+  MemoryDisk& disk = cluster.host(1).disk;
+  disk.set_capacity(disk.used() + all_keys_bytes);
+  snapshot();
+  CHECK(store.snapshot() == cluster.node(1).applied_index());
+}
+
 TEST_CASE("on full disks reads continue, and deletions make space for writes") {
   const u32 nodes = GENERATE(1U, 3U);
   const u64 segment_bytes = GENERATE(1ULL << 20, 64ULL << 20);  // The second exceeds the disk.
