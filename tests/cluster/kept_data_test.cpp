@@ -1,8 +1,9 @@
 // Data directories that earlier versions wrote are still served, and restored.
 //
 // tests/kept/make shows what is in those of disk format 0: several segments, restarts, and a log
-// from which a leader's entries were removed. tests/kept/make_format shows the others: snapshots,
-// merged files, and entries after them.
+// from which a leader's entries were removed. tests/kept/make_format shows later ones: snapshots,
+// merged files, and entries after them. tests/kept/make_log shows, for every release, whole logs
+// with each kind of write and a torn tail.
 #include <cstdlib>
 #include <fstream>
 #include <map>
@@ -34,59 +35,76 @@ void unpack(const std::string& name, const TemporaryDirectory& into) {
 class ArchivedCluster {
  public:
   explicit ArchivedCluster(const std::string& archive, const std::string& program_name = "snowflk",
-                           bool is_restored = false) {
+                           bool is_restored = false)
+      : program_(program(program_name)),
+        sizes_(archive.ends_with("_log") ? "segment_size: 8MiB\n"
+                                         : "segment_size: 64KiB\nbatch_size: 16KiB\n") {
     unpack(archive, directory_);
-    if (is_restored) restore_from_first_node(program_name);
+    if (is_restored) restore_from_first_node();
     const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
-    const auto ports = free_ports(first, 6);
+    const auto ports = free_ports(first, 8);
     REQUIRE(ports);
+    ports_ = *ports;
     std::string peers;
-    for (std::size_t at = 0; at < 3; ++at) {
-      peers += "  - { id: " + std::to_string(at + 1) +
-               ", address: 127.0.0.1:" + std::to_string((*ports)[at + 3]) +
-               ", clients: 127.0.0.1:" + std::to_string((*ports)[at]) + " }\n";
-      clients_.push_back((*ports)[at]);
-    }
     for (int id = 1; id <= 3; ++id) {
-      const std::string config = directory_.path() + "/" + std::to_string(id) + ".yml";
-      std::ofstream{config} << "cluster_id: " << (is_restored ? 8 : 7) << "\nnode_id: " << id
-                            << "\npeers:\n"
-                            << peers << "data_dir: " << data(id) << "\nsegment_size: 64KiB\n"
-                            << "batch_size: 16KiB\n";
-      auto node =
-          Process::start({program(program_name), "serve", "--config", config}, config + ".log");
-      REQUIRE(node);
-      nodes_.push_back(std::move(*node));
+      peers += "  - { id: " + std::to_string(id) + ", address: " + peer_address(id) +
+               ", clients: " + client_address(id) + " }\n";
     }
+    const std::string cluster_id = is_restored ? "8" : "7";
+    for (int id = 1; id <= 3; ++id) start(id, "cluster_id: " + cluster_id + "\npeers:\n" + peers);
+  }
+
+  /// Adds node 4, which gets the old log or snapshot from the leader.
+  void add_member() {
+    ask(1, {"PING"});
+    start(4, "listen_peers: " + peer_address(4) + "\nlisten_clients: " + client_address(4) + "\n",
+          {"--join", client_address(1)});
+    run("member add 4 --at " + client_address(1));
   }
 
   [[nodiscard]] std::string data(int id) const {
     return directory_.path() + "/data/node" + std::to_string(id);
   }
+  std::optional<wire::RespValue> call(int id, std::initializer_list<std::string_view> words) {
+    auto client = RespClient::connect({"127.0.0.1", client_port(id)}, kAnswerPatience);
+    if (!client) return std::nullopt;
+    auto answer = client->call(words, kAnswerPatience);
+    return answer ? std::optional{std::move(*answer)} : std::nullopt;
+  }
   /// The answer of a node, which may need a moment until it knows a leader.
   wire::RespValue ask(int id, std::initializer_list<std::string_view> words) {
-    wire::RespValue value;
-    const bool answered = wait_until(seconds(20), [&] {
-      auto client = RespClient::connect({"127.0.0.1", clients_[static_cast<std::size_t>(id - 1)]},
-                                        kAnswerPatience);
-      if (!client) return false;
-      auto answer = client->call(words, kAnswerPatience);
-      if (!answer || answer->is_error()) return false;
-      value = std::move(*answer);
-      return true;
-    });
-    REQUIRE(answered);
-    return value;
+    std::optional<wire::RespValue> answer;
+    REQUIRE(wait_until(seconds(20), [&] {
+      answer = call(id, words);
+      return answer && !answer->is_error();
+    }));
+    return *std::move(answer);
   }
 
  private:
-  void restore_from_first_node(const std::string& program_name) const {
-    const testing::Scratch scratch;
-    const auto run = [&](const std::string& arguments) {
-      const testing::Ran ran = testing::run_program(scratch, program(program_name), arguments);
-      INFO(ran.err);
-      REQUIRE(ran.exit == 0);
-    };
+  [[nodiscard]] u16 client_port(int id) const { return ports_[static_cast<std::size_t>(id - 1)]; }
+  [[nodiscard]] std::string client_address(int id) const {
+    return "127.0.0.1:" + std::to_string(client_port(id));
+  }
+  [[nodiscard]] std::string peer_address(int id) const { return client_address(id + 4); }
+
+  void start(int id, const std::string& settings, std::vector<std::string> arguments = {}) {
+    const std::string config = directory_.path() + "/" + std::to_string(id) + ".yml";
+    std::ofstream{config} << "node_id: " << id << "\ndata_dir: " << data(id) << "\n"
+                          << sizes_ << settings;
+    arguments.insert(arguments.begin(), {program_, "serve", "--config", config});
+    auto node = Process::start(arguments, config + ".log");
+    REQUIRE(node);
+    nodes_.push_back(std::move(*node));
+  }
+
+  void run(const std::string& arguments) const {
+    const testing::Ran ran = testing::run_program(scratch_, program_, arguments);
+    INFO(ran.err);
+    REQUIRE(ran.exit == 0);
+  }
+
+  void restore_from_first_node() const {
     run("backup --allow-stale " + data(1) + " saved");
     for (int id = 1; id <= 3; ++id) {
       std::filesystem::remove_all(data(id));
@@ -95,13 +113,17 @@ class ArchivedCluster {
   }
 
   TemporaryDirectory directory_;
-  std::vector<u16> clients_;
+  testing::Scratch scratch_;
+  std::string program_;
+  std::string sizes_;       // the settings with which the archive was written
+  std::vector<u16> ports_;  // four for clients, then four for peers
   std::vector<Process> nodes_;
 };
 
 TEST_CASE("disk format 0: three nodes start on kept directories, and each has every key") {
   ArchivedCluster cluster{"data", "snowflk", GENERATE(false, true)};
-  for (int id = 1; id <= 3; ++id) {
+  cluster.add_member();
+  for (int id = 1; id <= 4; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
       CAPTURE(key);
@@ -123,7 +145,8 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
   ArchivedCluster cluster{
       GENERATE("format1_store", "format2_store", "format3_store", "format3_log_end_store"),
       "snowflk", GENERATE(false, true)};
-  for (int id = 1; id <= 3; ++id) {
+  cluster.add_member();
+  for (int id = 1; id <= 4; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
       CAPTURE(key);
@@ -138,6 +161,37 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
   CHECK(cluster.ask(2, {"EXPIRETIME", "counter"}).integer == 4'000'000'000);
   CHECK(cluster.ask(3, {"PEXPIRE", "key:2", "50"}).integer == 1);
   CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
+}
+
+TEST_CASE("the whole log of each release gives the state that the release itself had") {
+  const std::string archive = GENERATE("format0_log", "format1_log", "format2_log", "format3_log",
+                                       "format3_log_end_log", "upgraded_log");
+  const bool is_restored = GENERATE(false, true);
+  CAPTURE(archive, is_restored);
+  ArchivedCluster cluster{archive, "snowflk", is_restored};
+  const auto lines_in = [&](const std::string& file) {
+    return testing::lines_of(testing::read_whole_file(cluster.data(1) + "/../" + file));
+  };
+  cluster.add_member();
+  // The session has probably expired. Either way, its last call must not run again.
+  for (const std::string& line : lines_in("sessions")) {
+    const std::vector<std::string> words = testing::words_in(line);
+    const auto reply = cluster.call(4, {"SNOWFLK.CALL", words.at(0), "3", "INCR", words.at(1)});
+    REQUIRE(reply);
+    CHECK((reply->integer == 3 || reply->text.starts_with("NOSESSION")));
+  }
+  const std::vector<std::string> answers = lines_in("answers");
+  REQUIRE(answers.size() > 60);
+  for (int id = 1; id <= 4; ++id) {
+    CAPTURE(id);
+    for (const std::string& line : answers) {
+      const std::vector<std::string> words = testing::words_in(line);
+      const wire::RespValue reply = cluster.ask(id, {words.at(0), words.at(1)});
+      const std::string text = words[0] == "GET" ? reply.text : std::to_string(reply.integer);
+      CHECK(words[0] + " " + words[1] + " " + text == line);
+    }
+    CHECK(cluster.ask(id, {"EXISTS", "torn"}).integer == 0);
+  }
 }
 
 TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold") {
@@ -155,11 +209,12 @@ TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
   ArchivedCluster cluster{
       GENERATE("format1_type", "format2_type", "format3_type", "format3_log_end_type"), "locks",
       GENERATE(false, true)};
+  cluster.add_member();
   // Locking a held lock returns its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);
     const std::string number = std::to_string(lock);
-    CHECK(cluster.ask(lock % 3 + 1, {"lock", "door:" + number, "late", "1"}).text ==
+    CHECK(cluster.ask(lock % 4 + 1, {"lock", "door:" + number, "late", "1"}).text ==
           (lock % 10 == 1 ? "late" : "owner:" + number));
   }
 }
