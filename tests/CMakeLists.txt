@@ -125,7 +125,7 @@ function(snowflk_tests directory)
     endif()
     # With LONG_TESTS, these try up to fifty times the cases.
     if(text MATCHES "support/(cases|property)[.]hpp" OR directory STREQUAL "properties")
-      snowflk_test(NAME ${name}/long LONG cases COMMAND ${command})
+      snowflk_test(NAME ${name}/long LONG tests COMMAND ${command})
       set_tests_properties(${name}/long PROPERTIES ENVIRONMENT LONG_TESTS=1 TIMEOUT 3000)
     endif()
   endforeach()
@@ -176,7 +176,7 @@ add_executable(till cluster/till.cc)
 target_link_libraries(till PRIVATE snowflk::snowflk snowflk_core_options snowflk_warnings)
 set_target_properties(till PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_dependencies(test_cluster snowflk counter locks profiles till)
-snowflk_test(NAME typed/upgrades/long LONG modes
+snowflk_test(NAME typed/upgrades/long LONG simulations
   COMMAND till sim swarm --seeds 1..2000 --jobs 2)
 if(NOT SNOWFLK_SANITIZE)
   add_library(failing_calls MODULE cluster/failing_calls.cc)
@@ -230,7 +230,7 @@ if(SNOWFLK_SANITIZE)
 endif()
 foreach(example counter locks my_raft profiles stock)
   snowflk_test(NAME examples/${example} COMMAND ${example} sim swarm --seeds ${example_seeds} --jobs 2)
-  snowflk_test(NAME examples/${example}/long LONG ${example}
+  snowflk_test(NAME examples/${example}/long LONG simulations
     COMMAND ${example} sim swarm --seeds 1..20000 --jobs 2)
 endforeach()
 snowflk_test(NAME examples/answers COMMAND counter sim swarm --seeds 1..2 --quiet)
@@ -247,7 +247,7 @@ if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/installed_parts COMMAND ${scripts}/installed_parts.sh ${PROJECT_BINARY_DIR})
   snowflk_test(NAME examples/old_compiler COMMAND ${scripts}/old_compiler.sh)
   snowflk_test(NAME examples/fetch_content COMMAND ${scripts}/fetch_content.sh)
-  snowflk_test(NAME examples/fetch_content/long LONG tools
+  snowflk_test(NAME examples/fetch_content/long LONG tests
     COMMAND ${scripts}/fetch_content.sh --all)
   set_tests_properties(examples/installed_parts examples/fetch_content PROPERTIES TIMEOUT 600)
   set_tests_properties(examples/old_compiler PROPERTIES SKIP_RETURN_CODE 77)
@@ -339,7 +339,7 @@ if(SNOWFLK_FUZZ)
   target_link_options(snowflk_fuzz PRIVATE -fsanitize=fuzzer)
 endif()
 
-snowflk_test(NAME fuzz/long LONG fuzz COMMAND ${PROJECT_SOURCE_DIR}/tools/fuzz)
+snowflk_test(NAME fuzz/long LONG tests COMMAND ${PROJECT_SOURCE_DIR}/tools/fuzz)
 set_tests_properties(fuzz/long PROPERTIES TIMEOUT 7200 RUN_SERIAL TRUE)
 
 # Scenarios and random simulations must pass, and each seed must reproduce its golden digest,
@@ -366,7 +366,7 @@ foreach(scenario IN LISTS scenarios)
     snowflk_test(NAME ${name}/own_seed COMMAND snowflk sim run ${scenario} --quiet --strict)
   endif()
   snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds} --strict)
-  snowflk_test(NAME ${name}/long LONG scenarios
+  snowflk_test(NAME ${name}/long LONG simulations
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
 snowflk_test(NAME scenarios/current_release COMMAND ${SNOWFLK_PYTHON} -B
@@ -374,33 +374,33 @@ snowflk_test(NAME scenarios/current_release COMMAND ${SNOWFLK_PYTHON} -B
 snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
 # Fault coverage: every fault class must hit every protocol phase that it can. The rarest pairs
 # occur about once in 15,000 seeds.
-snowflk_test(NAME swarm/ledger/long LONG swarm COMMAND snowflk sim swarm --seeds 1..50000
+snowflk_test(NAME swarm/ledger/long LONG simulations COMMAND snowflk sim swarm --seeds 1..50000
   --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
 set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
 snowflk_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
-snowflk_test(NAME swarm/lite/long LONG modes
+snowflk_test(NAME swarm/lite/long LONG simulations
   COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
 snowflk_test(NAME swarm/protocol
   COMMAND snowflk sim swarm --mode protocol --seeds ${lite_seeds} --jobs 2)
-snowflk_test(NAME swarm/protocol/long LONG modes
+snowflk_test(NAME swarm/protocol/long LONG simulations
   COMMAND snowflk sim swarm --mode protocol --seeds 1..300000 --jobs 2)
 snowflk_test(NAME swarm/beyond
   COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
-snowflk_test(NAME swarm/beyond/long LONG beyond
+snowflk_test(NAME swarm/beyond/long LONG simulations
   COMMAND snowflk sim swarm --mode beyond --seeds 501..20000 --jobs 2)
 set_tests_properties(swarm swarm/lite swarm/protocol swarm/beyond PROPERTIES PROCESSORS 2)
 # With the bounds of docs/test/EXPLORE.md.
-snowflk_test(NAME explore/exhaustive/long LONG searches
+snowflk_test(NAME explore/exhaustive/long LONG simulations
   COMMAND snowflk sim explore --exhaustive --nodes 3 --terms 2 --entries 2 --crashes 1 --drops 2
     --jobs 2 --save none)
 set_tests_properties(explore/exhaustive/long PROPERTIES
   PASS_REGULAR_EXPRESSION "complete=yes violations=0" TIMEOUT 900 PROCESSORS 2)
 # The sampling strategies must report no false positives.
-snowflk_test(NAME explore/priorities/long LONG searches
+snowflk_test(NAME explore/priorities/long LONG simulations
   COMMAND snowflk sim explore --priorities --budget-runs 20000 --jobs 2 --save none)
-snowflk_test(NAME explore/forks/long LONG searches
+snowflk_test(NAME explore/forks/long LONG simulations
   COMMAND snowflk sim explore --forks --budget-runs 10000 --jobs 2 --save none)
-snowflk_test(NAME explore/crash_points/long LONG crashes
+snowflk_test(NAME explore/crash_points/long LONG simulations
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # may stop before trying all crash points
@@ -415,7 +415,7 @@ if(NOT SNOWFLK_SANITIZE)  # `digests` is an integration test, and a new compiler
   snowflk_test(NAME digests/sample
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> --quick)
 endif()
-snowflk_test(NAME digests/long LONG scenarios
+snowflk_test(NAME digests/long LONG simulations
   COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 
 # Dependence on uninitialised memory or addresses must be detected and located. An extra random draw
@@ -439,16 +439,16 @@ if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/your_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_tests.sh
     ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:snowflk_fault_double_vote>)
   set_tests_properties(examples/your_tests PROPERTIES TIMEOUT 600)
-  snowflk_test(NAME digests/extra_draw LONG scenarios
+  snowflk_test(NAME digests/extra_draw LONG simulations
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk_planted_extra_draw>)
 endif()
 
 # The benches build, and one of them runs. No other test would notice if they were broken.
-snowflk_test(NAME bench/core_step LONG tools COMMAND ${PROJECT_SOURCE_DIR}/tools/bench core_step)
+snowflk_test(NAME bench/core_step LONG tests COMMAND ${PROJECT_SOURCE_DIR}/tools/bench core_step)
 set_tests_properties(bench/core_step PROPERTIES TIMEOUT 900 PROCESSORS 2)
 
 # The job file for Slurm, under a real Slurm.
-snowflk_test(NAME tools/slurm_campaign LONG tools
+snowflk_test(NAME tools/slurm_campaign LONG tests
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/campaign/slurm_campaign.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/slurm_campaign PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 PROCESSORS 2)

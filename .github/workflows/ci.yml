@@ -14,8 +14,11 @@ jobs:
       options: --init --privileged
     timeout-minutes: 120
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0  # .ci/run compares with the commits in .ci/held.
+          fetch-depth: 0  # .ci/run compares with an earlier commit.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
       - run: git config --global --add safe.directory "$PWD" && .ci/run

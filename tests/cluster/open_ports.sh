@@ -8,7 +8,7 @@
 set -eu
 snowflk=$(readlink -f "${1:?usage: open_ports.sh SNOWFLK}")
 if [ "${2:-}" != inside ]; then
-  command -v ip >/dev/null && unshare --mount --net true || exit 77
+  hash ip && unshare --mount --net true || exit 77
   exec unshare --mount --net "$0" "$snowflk" inside
 fi
 scratch=$(mktemp -d)

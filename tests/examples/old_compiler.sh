@@ -5,7 +5,7 @@
 #
 # Exit: 0 pass, 1 fail, 77 clang 14 is missing (tools/setup integration installs it).
 set -eu
-command -v clang++-14 >/dev/null || exit 77
+hash clang++-14 || exit 77
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 work=$(mktemp -d)
 trap '[ $? = 0 ] || head -n 40 "$work/said" >&2; rm -rf "$work"' EXIT

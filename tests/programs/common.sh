@@ -60,7 +60,7 @@ use_debian_crates() {
 }
 
 use_go_for_wasi() {  # Skips the test if tools/setup could not install a new Go.
-  [ -x "$top/build/go/bin/go" ] || exit 77
+  [ -x "$top/build/go/bin/go" ] || { echo "tools/setup needs micromamba to install Go"; exit 77; }
   export PATH=$top/build/go/bin:$PATH GOOS=wasip1 GOARCH=wasm
 }
 

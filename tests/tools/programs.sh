@@ -10,7 +10,7 @@
 # Exit: 0 pass, 1 fail, 77 this machine has no dpkg.
 set -eu
 export LC_ALL=C PATH=$PATH:/usr/sbin
-command -v dpkg-query >/dev/null || exit 77
+hash dpkg-query || exit 77
 cd "$(dirname "$(readlink -f "$0")")/../.."
 
 name='(/usr/bin/)?\K[a-z][\w+.-]*'
