@@ -44,15 +44,7 @@ void Parts::on(const Context& context, const FrameReceived& input) {
     return on_other_history(context, from, *other);
   }
   if (const auto peer_message = membership_.decode_handshake(context, *frame)) {
-    // An earlier release does not tell its age, but was there first.
-    if (frame->minor < wire::OtherHistory::kMinProtocolVersion &&
-        membership_.directories().is_from_other_history(*peer_message)) {
-      on_other_history(context, from, {membership_.directories().own(), WallTime{}});
-      if (phase_ == Phase::stopped) return;
-    }
-    const auto* directories = std::get_if<wire::Directories>(&frame->body);
-    return on_directory_handshake(context, *peer_message,
-                                  directories != nullptr && directories->asks);
+    return on_directory_handshake(context, *peer_message, *frame);
   }
   if (phase_ == Phase::refusing) return on_message_while_damaged(context, from, frame->body);
   if (phase_ != Phase::running || membership_.awaits_handshake(context, *frame)) return;
@@ -62,7 +54,15 @@ void Parts::on(const Context& context, const FrameReceived& input) {
 }
 
 void Parts::on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
-                                   bool asks) {
+                                   const wire::Frame& frame) {
+  // An earlier release does not tell its age, but was there first.
+  if (frame.minor < wire::OtherHistory::kMinProtocolVersion &&
+      membership_.directories().is_from_other_history(peer_message)) {
+    on_other_history(context, frame.from, {membership_.directories().own(), WallTime{}});
+    if (phase_ == Phase::stopped) return;
+  }
+  const auto* directories = std::get_if<wire::Directories>(&frame.body);
+  const bool asks = directories != nullptr && directories->asks;
   if (!membership_.on_directory_handshake(context, peer_message, asks)) {
     // Initial members that lost their disks may have bootstrapped a second cluster while members
     // added later keep running. The two logs would then hold different entries with the same index

@@ -54,7 +54,8 @@ class Parts {
 
   // frames.cpp: dispatches peer messages to components.
   void on(const Context& context, const FrameReceived& input);
-  void on_directory_handshake(const Context& context, const PeerHandshake& peer_message, bool asks);
+  void on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
+                              const wire::Frame& frame);
   void on_other_history(const Context& context, NodeId from, const wire::OtherHistory& other);
   void on_message(const Context& context, NodeId from, const wire::Body& body);
   void on_append_entries(const Context& context, NodeId from, const wire::AppendEntriesView& view);

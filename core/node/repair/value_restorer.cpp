@@ -37,8 +37,9 @@ std::optional<machine::RestoredValue> proven_state(const wire::ValueReply& reply
 
 void ValueRestorer::on_corrupt_value(const bitcask::RecordLocation& location) {
   if (is_lost(location)) return;
-  if (corrupt_records_.size() == kCorruptRecordsMax)
+  if (corrupt_records_.size() == kCorruptRecordsMax) {
     corrupt_records_.erase(corrupt_records_.begin());
+  }
   corrupt_records_.push_back(location);
   has_found_lost_value_ = true;  // A pass in flight may be beyond its key.
   next_pass_at_ = {};
