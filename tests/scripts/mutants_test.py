@@ -27,7 +27,6 @@ class MutantsTest(ScratchTree):
         self.write("scenarios/vote.json", "{}")
         self.write(UNIT_TEST, 'TEST_CASE("one term, "\n          "one vote") {}')
         self.write("build/release/tests/mutant.cpp", "")
-        self.write("docs/reference/SHRUNK.md", "")
         self.add("A", "violation")
         for command in ("init -q", "add .", "commit -qm all --no-gpg-sign"):
             subprocess.check_call(["git", "-c", "user.name=test", "-c", "user.email=test@localhost",
@@ -143,9 +142,8 @@ class MutantsTest(ScratchTree):
         self.add("B", "large")
         self.assertRegex(self.call("--shrink B"), r"B \| vote_once \| 57 \| 41 \| \d \| large")
         self.assertIn("small=0", self.read("build/mutants/SHRUNK.md"))
-        self.assertEqual(self.read("docs/reference/SHRUNK.md"), "")
         self.call("--shrink", 1)  # Too few results are small.
-        self.assertIn("failures=2 small=1 errors=0", self.read("docs/reference/SHRUNK.md"))
+        self.assertIn("failures=2 small=1 errors=0", self.read("build/mutants/SHRUNK.md"))
         self.assertIn("ERROR: it fails without the mutant",
                       self.call("--shrink A", 1, FAKE_BASELINE="violation"))
 
@@ -161,7 +159,7 @@ class MutantsTest(ScratchTree):
         self.add("B", "unreached")
         self.add("C", "unnoticed", "tests/typed/a_test.cpp: a case")
         report = self.call("--hunt --against 12")
-        self.assertEqual(self.read("docs/reference/HUNTED.md"), report)
+        self.assertEqual(self.read("build/mutants/HUNTED.md"), report)
         self.assertRegex(report, r"\| A \| vote_once, \d \| vote_once, \d \|")
         self.assertIn("| B | survived: no digest changed | survived: no digest changed |", report)
         self.assertIn("| C | survived: digests changed | survived: digests changed |", report)

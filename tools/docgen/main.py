@@ -22,7 +22,7 @@ GENERATORS: dict[str, Callable[[Program], Iterator[str]]] = {
     "SCENARIO_KEYS": pages.scenario_keys,
     "SETTINGS": pages.settings,
 }
-MEASUREMENTS = ("SHRUNK", "HUNTED", "COSTS")  # from tools/mutants and tests/clients/costliest.py
+MEASUREMENTS = ("COSTS",)  # from tests/clients/costliest.py
 
 
 def update(names: list[str], program: Program, check: bool) -> list[str]:

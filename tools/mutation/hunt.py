@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from . import report, require
 from .mutant import Mutant, build_unmutated, locate, mutated
 from .options import Options
-from .programs import BIN, LIMIT_MEMORY, empty_folder, install, parse_record
+from .programs import BIN, LIMIT_MEMORY, WORK, empty_folder, install, parse_record
 from .searches import is_kill
 
 TIMEOUT_FACTOR = 12  # wall time allowed per second of budget
@@ -141,8 +141,7 @@ def measure(mutants: list[Mutant], options: Options) -> None:
 # Which mutants a hunt finds
 
 `tools/mutants --hunt --budget {options.budget}` wrote this page at commit {commit}.
-It covers the {len(rows)} mutants of `core/` tested at that commit, and omits any added since.
-MUTANTS.md in the reference has the current list.
+It covers {len(rows)} mutants of `core/`.
 
 Each row gives the property that detected the mutant, and the CPU seconds that took. For survivors,
 "no digest changed" means that the mutant affected no simulation, and "digests changed" that it
@@ -153,5 +152,5 @@ examples/stock.cpp.
 
 {summary}
 """
-    (options.report_folder / "HUNTED.md").write_text(text)
+    (WORK / "HUNTED.md").write_text(text)
     print(text, end="")

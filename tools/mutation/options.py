@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import Error, require
-from .programs import WORK
 
 MUTANTS = Path("tests/mutants")
 VALUE_FLAGS = ("--random", "--seed", "--since", "--mode", "--budget", "--budget-others",
@@ -28,10 +27,6 @@ class Options:
     @property
     def selects_all(self) -> bool:
         return not self.names and not self.sample and self.folder == MUTANTS
-
-    @property
-    def report_folder(self) -> Path:
-        return Path("docs/reference") if self.selects_all else WORK
 
 
 def split(arguments: list[str], usage: str) -> tuple[dict[str, str], list[str]]:

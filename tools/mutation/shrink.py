@@ -103,7 +103,7 @@ def measure(mutants: list[Mutant], options: Options) -> bool:
     small = sum(row[-1] == "small" for row in rows)
     errors = sum(row[-1].startswith("ERROR") for row in rows)
     summary = f"mutants={len(mutants)} failures={len(rows)} small={small} errors={errors}"
-    (options.report_folder / "SHRUNK.md").write_text(f"""\
+    (WORK / "SHRUNK.md").write_text(f"""\
 # How small the failures of the mutants become
 
 `tools/mutants --shrink --budget {options.budget}` wrote this page at commit {commit}, \
