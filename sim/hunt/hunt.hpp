@@ -1,4 +1,4 @@
-// The hunt: a coverage-guided search for failing worlds (docs/test/HUNT.md).
+// The hunt: a coverage-guided search for failing worlds (docs/test/SEARCH.md).
 //
 // It runs in rounds. All runs of a round are planned up front against the same coverage map, and
 // their results are merged in order, so the outcome does not depend on the number of workers.

@@ -1,4 +1,4 @@
-// Adjusts mutated options so that they stay within the fault model (docs/test/SWARM.md).
+// Adjusts mutated options so that they stay within the fault model (docs/test/SEARCH.md).
 #pragma once
 
 #include "sim/base/options.hpp"

@@ -36,8 +36,8 @@ TEST_CASE("the summaries that the manual quotes are printed by their commands") 
     std::string arguments;
   };
   const Sample samples[] = {
-      {"HUNT.md", "sim hunt --runs 10 --seed 1"},
-      {"SWARM.md", "sim swarm --seeds 1..20 --jobs all"},
+      {"SEARCH.md", "sim hunt --runs 10 --seed 1"},
+      {"SEARCH.md", "sim swarm --seeds 1..20 --jobs all"},
       {"VERDICTS.md", "sim swarm --seeds 1..20 --quiet --strict --junit results.xml"}};
   const Scratch scratch;
   for (const Sample& sample : samples) {

@@ -111,7 +111,7 @@ at commit {report.commit()}.
     tools/mutants --matrix --budget {options.budget} --budget-others {options.budget_others}
 
 The checks were written with these mutants in view, so this page flatters the swarm.
-docs/test/HUNT.md has its figures on bugs that nobody chose.
+docs/test/SEARCH.md has its figures on bugs that nobody chose.
 
 """
 

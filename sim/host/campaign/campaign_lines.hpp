@@ -1,5 +1,5 @@
 // The records in a campaign's files: shard identity, progress and failures. Each is one line of
-// JSON; see docs/test/CAMPAIGNS.md.
+// JSON; see docs/test/SEARCH.md.
 #pragma once
 
 #include <optional>

@@ -7,7 +7,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// Keeps the world within the fault model (docs/test/SWARM.md).
+/// Keeps the world within the fault model (docs/test/SEARCH.md).
 void enforce_fault_model(GeneratorState& state) {
   WorldOptions& options = state.options;
   FaultOptions& faults = options.faults;

@@ -71,7 +71,7 @@ void add_command_help_details(const Target& target, CLI::App& command) {
   std::string footer = wrapped_help(command.get_footer());
   if (!footer.empty()) footer += "\n\n";
   if (words.empty()) {
-    footer += fmt::format("Pages such as docs/test/SWARM.md are in {}.\n\n", manual_location());
+    footer += fmt::format("Pages such as docs/test/SEARCH.md are in {}.\n\n", manual_location());
   }
   command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
 }

@@ -1,4 +1,4 @@
-// `snowflk sim campaign`: many seeds over many machines; see docs/test/CAMPAIGNS.md.
+// `snowflk sim campaign`: many seeds over many machines; see docs/test/SEARCH.md.
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>

@@ -185,7 +185,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
                     "Save failing scenarios without shrinking them");
   command
       ->add_option("--without", arguments->disabled_features,
-                   "Disable these search features, such as corpus,fork; see docs/test/HUNT.md")
+                   "Disable these search features, such as corpus,fork; see docs/test/SEARCH.md")
       ->delimiter(',')
       ->check(CLI::IsMember(optional_hunt_features()));
   command->add_flag("--json", arguments->search.json, "Print one JSON object instead of text");
