@@ -294,7 +294,7 @@ void add_sim_replay(CLI::App& sim, Action& action) {
   command->add_option("--seed", arguments->seed, "The seed, if FILE is a scenario");
   auto* chain = command->add_option(
       "--chain", arguments->chain,
-      "Write periodic digests of the run (a hash chain) to this file; see docs/test/BISECT.md");
+      "Write periodic digests of the run (a hash chain) to this file; see docs/test/TRACES.md");
   command
       ->add_option("--window", arguments->window,
                    "With --chain: write the events in this range in full, such as 4097..6144")

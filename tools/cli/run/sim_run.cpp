@@ -49,7 +49,7 @@ constexpr RunFileOption kRunFileOptions[] = {
      "Write every event with its cause to this file"},
     {"--chain", [](const std::string& path) { return chain_file(path); },
      "Write digests of the events and of the whole state to this file, without --trace; see "
-     "docs/test/BISECT.md"},
+     "docs/test/TRACES.md"},
     {"--tla", tla_file,
      "Write the run as actions of Raft's TLA+ specification to this file; see docs/test/TRACES.md"},
     {"--history", history_file,
