@@ -1,4 +1,4 @@
-// Chain replication as a C++ class (docs/test/ANY_STORE.md). Try `chain sim hunt`.
+// Chain replication as a C++ class (docs/test/YOUR_SYSTEM.md). Try `chain sim hunt`.
 //
 // Writes flow from the head to the tail, and the tail serves reads. The protocol needs a perfect
 // failure detector, so its fault model requires in-order, timely delivery. In return it survives

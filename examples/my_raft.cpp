@@ -1,4 +1,4 @@
-// A plain Raft, written from Figure 2 of the paper. docs/test/YOUR_RAFT.md tests it.
+// A plain Raft, written from Figure 2 of the paper. docs/test/YOUR_SYSTEM.md tests it.
 //
 // The environment variable MISTAKE enables one classic mistake:
 //   timer      A heartbeat does not reset the election timer.

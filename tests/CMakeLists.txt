@@ -304,7 +304,7 @@ if(NOT SNOWFLK_SANITIZE)
     set_tests_properties(examples/assertions/${framework} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   endforeach()
 endif()
-# Runs the commands of docs/test/YOUR_RAFT.md, and tests a third-party Raft.
+# Runs the commands of docs/test/YOUR_SYSTEM.md, and tests a third-party Raft.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/your_raft
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_raft.sh ${PROJECT_BINARY_DIR})

@@ -9,6 +9,9 @@ block() {
     $0 == "```" language && ++count == number { inside = 1 }' "$1"
 }
 
+# section PAGE HEADING: prints the text from this second-level heading to the next.
+section() { awk -v heading="## $2" '/^## / { inside = $0 == heading } inside' "$1" | grep ''; }
+
 # These keep the output of a command in the file `out`.
 fail() { cat out >&2; echo "${0##*/}: $1" >&2; exit 1; }
 green() { "$@" >out 2>&1 || fail "$* has failed"; }

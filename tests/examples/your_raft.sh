@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the commands in docs/test/YOUR_RAFT.md and checks their output. Each bug in that document's
-# table must then violate the listed property.
+# Runs the C++ commands in docs/test/YOUR_SYSTEM.md and checks their output. Each bug in that
+# document's table must then violate the listed property.
 #
 # usage: your_raft.sh BUILD
 #   BUILD   where snowflk was built
@@ -9,11 +9,12 @@
 set -eu
 build=$(readlink -f "${1:?usage: your_raft.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
-page=$top/docs/test/YOUR_RAFT.md
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # shellcheck source=tests/examples/pages.sh
 . "$top/tests/examples/pages.sh"
+page=$work/section.md
+section "$top/docs/test/YOUR_SYSTEM.md" "A Raft in C++" >"$page"
 
 # The commands of a block, joined so that the first failure ends them.
 commands() { block "$page" sh "$1" | sed '/^tools\/build/d; $!s/$/ \&\&/'; }

@@ -32,7 +32,7 @@ repeats_ten_times() {  # repeats_ten_times OPTION...
 
 finds_mistake() {  # `sim hunt` must report the property that the manual lists for the bug.
   local property
-  property=$(sed -n "s/^| .$1. |.* .\([a-z_]*\). |$/\1/p" "$top/docs/test/YOUR_RAFT.md")
+  property=$(sed -n "s/^| .$1. |.* .\([a-z_]*\). |$/\1/p" "$top/docs/test/YOUR_SYSTEM.md")
   red snowflk sim hunt --runs 5000 --failures none --node "MISTAKE=$1 python3 my_raft.py"
   says "${property:-stable_leader} does not hold"
 }

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Runs the commands in docs/test/ANY_LANGUAGE.md and in the projects that `sim new` generates.
+# Runs the commands in docs/test/YOUR_SYSTEM.md and in the projects that `sim new` generates.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
-page=$top/docs/test/ANY_LANGUAGE.md
+page=$work/section.md
+section "$top/docs/test/YOUR_SYSTEM.md" "A Raft in any language" >"$page"
 for number in 1 2; do
   exits 3 eval "$(block "$page" sh $number)"
   [ -e out ] || mv ../out .

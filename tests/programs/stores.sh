@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Runs the commands in docs/test/ANY_STORE.md, and tests stores that misbehave.
+# Runs the commands in docs/test/YOUR_SYSTEM.md, and tests stores that misbehave.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
-page=$top/docs/test/ANY_STORE.md
+page=$work/section.md
+section "$top/docs/test/YOUR_SYSTEM.md" "Any replicated store" >"$page"
 (
   exits 5 eval "$(block "$page" sh 1)"
   grep -q '<html' snowflk-hunt-????????.html

@@ -1,4 +1,4 @@
-// Runs your own Raft in the simulator (docs/test/YOUR_RAFT.md).
+// Runs your own Raft in the simulator (docs/test/YOUR_SYSTEM.md).
 //
 //   int main(int argc, char** argv) { return snowflk::main<MyRaft>(argc, argv); }
 //

@@ -1,4 +1,4 @@
-// Runs any replicated store in the simulator (docs/test/ANY_STORE.md).
+// Runs any replicated store in the simulator (docs/test/YOUR_SYSTEM.md).
 //
 //   int main(int argc, char** argv) { return snowflk::main<MyNode>(argc, argv); }
 //

@@ -161,7 +161,7 @@ class MaelstromSystem final : public StoreSystem {
     if (violation.property == "interface") {
       return violation.details +
              "the rule: A node follows Maelstrom's protocol, and does only what the simulator can "
-             "control (docs/test/MAELSTROM.md).\n";
+             "control (docs/test/YOUR_SYSTEM.md).\n";
     }
     if (violation.property == "message_storm") return violation.details;
     if (violation.property != "convergence") return StoreSystem::violation_notes(violation);

@@ -1,4 +1,4 @@
-// The system for an unmodified Maelstrom program (docs/test/MAELSTROM.md). It is a store whose
+// The system for an unmodified Maelstrom program (docs/test/YOUR_SYSTEM.md). It is a store whose
 // nodes sim/host/maelstrom provides.
 #pragma once
 

@@ -20,10 +20,10 @@ ActionMiddleware add_node_options(CLI::App& command) {
   };
   auto* node = add_program("--node",
                            "Test the Raft or store that this shell command runs; see "
-                           "docs/test/ANY_LANGUAGE.md and ANY_STORE.md");
+                           "docs/test/YOUR_SYSTEM.md");
   auto* maelstrom = add_program("--maelstrom",
                                 "Test the unmodified Maelstrom lin-kv node that this shell command "
-                                "or .wasm file runs; see docs/test/MAELSTROM.md");
+                                "or .wasm file runs; see docs/test/YOUR_SYSTEM.md");
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->is_maelstrom = true; });
   command
       .add_option("--faults", arguments->maelstrom_faults,
