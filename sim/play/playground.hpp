@@ -1,4 +1,4 @@
-// The back end of the playground (docs/try/PLAYGROUND.md). The browser holds the only state, a
+// The back end of the playground (docs/try/PAGE.md). The browser holds the only state, a
 // scenario text. Each call takes that text and returns the report data for the edited scenario.
 #pragma once
 

@@ -59,9 +59,9 @@ Exit run(const Target& target, const PlayArguments& arguments) {
 void add_sim_play(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("play", "Write the playground: the simulator in a browser");
   const auto arguments = std::make_shared<PlayArguments>();
-  auto* scenario = command->add_option(
-      "SCENARIO", arguments->scenario,
-      "The scenario file or bundled scenario to preload; see docs/try/PLAYGROUND.md");
+  auto* scenario =
+      command->add_option("SCENARIO", arguments->scenario,
+                          "The scenario file or bundled scenario to preload; see docs/try/PAGE.md");
   command->add_option("--seed", arguments->seed, "The seed of that run [the seed of the scenario]")
       ->needs(scenario);
   command->add_option("--page", arguments->page, "The HTML file to write [playground.html]");
