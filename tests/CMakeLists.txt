@@ -157,7 +157,7 @@ if(SNOWFLK_SANITIZE)
     explore/explore_runs_test.cpp hunt/planted_hunt_test.cpp mutants/planted_mutant_test.cpp
     mutants/planted_shrink_test.cpp mutants/planted_test.cpp)
 endif()
-snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
+snowflk_tests(tools LINK snowflk_program
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
 add_dependencies(test_tools snowflk counter my_raft)
 # Cluster tests run serially, also under ThreadSanitizer. For memory errors, the malformed-input
@@ -478,7 +478,7 @@ if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME tools/ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/ci.sh ${PROJECT_BINARY_DIR})
   # A mutant proves nothing if it no longer applies.
   snowflk_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
-  foreach(name scripts/mutants_test scripts/reference_test)
+  foreach(name scripts/mutants_test scripts/reference_test scripts/tidy_test)
     snowflk_test(NAME ${name} COMMAND ${SNOWFLK_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
   endforeach()
   set_tests_properties(mutants/check scripts/mutants_test
@@ -488,9 +488,10 @@ if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME mutants/yardstick
     COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})
   # Checks the source tree against the project's lint rules.
-  snowflk_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
+  set(tidy ${SNOWFLK_PYTHON} ${PROJECT_SOURCE_DIR}/tools/tidy)
+  snowflk_test(NAME tidy/tree COMMAND ${tidy} tree ${PROJECT_SOURCE_DIR})
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    snowflk_test(NAME tidy/core_symbols COMMAND snowflk_tidy symbols $<TARGET_FILE:snowflk_core>)
+    snowflk_test(NAME tidy/core_symbols COMMAND ${tidy} symbols $<TARGET_FILE:snowflk_core>)
   endif()
 endif()
 

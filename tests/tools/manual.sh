@@ -106,11 +106,11 @@ links() {
   done
 }
 
-# A decision record may be cited by number alone. The two excluded locations hold test data.
+# A decision record may be cited by number alone. The excluded corpus holds test data.
 named_paths() {
   local file path
   grep -roIP '(?<![\w/-])(\.\./)*\Kdocs/[\w./#-]*\w' --exclude-dir=node_modules \
-    --exclude-dir=corpus --exclude=tidy_test.cpp \
+    --exclude-dir=corpus \
     .ci cmake core docs examples real scenarios sim tests tools CMakeLists.txt README.md |
     sort -u | while IFS=: read -r file path; do
     resolves "$path" || compgen -G "$path-*.md" >/dev/null ||
