@@ -24,14 +24,12 @@ green snowflk sim "${hunt[@]}" --runs 5 --seed 2 --corpus others
 green snowflk sim campaign run calm.json --count 3 --out more
 green snowflk sim run clients.json --history history
 
-mkdir -p 'my node/lib' bin
-echo 'import sys; sys.path[1:1] = [".", ".."]; import lib.first' >'my node/main.py'
-echo 'import runpy; runpy.run_module("my_raft", run_name="__main__")' >>'my node/main.py'
-echo 'from . import second' >'my node/lib/first.py'
-touch 'my node/lib/second.py' 'my node/lib/unused.rs' unrelated.py
-printf '#!/bin/sh\nexec python3 my_raft.py\n' | tee bin/cargo >bin/start-node
-chmod +x bin/*
-export PATH=bin:$PATH NODE_HOME='my node'
+mkdir 'my node'
+echo 'import sys; sys.path[1:1] = ["."]; import runpy' >'my node/main.py'
+echo 'runpy.run_module("my_raft", run_name="__main__")' >>'my node/main.py'
+export NODE_HOME='my node'
+echo '{"story": "Fails unless n1 leads.", "nodes": 3, "script": [{"until": "leader"}],
+  "expect": {"leader": 1}}' >sometimes.json
 
 # ---- Helpers ----
 
@@ -144,12 +142,26 @@ parallel_jobs() {  # DISTINCT_RESULTS
 
 edit_restarts_campaign() {  # FILE
   green snowflk sim campaign run calm.json --count 1 "${@:2}"
-  echo '# edited' >>"${unrelated:-unrelated.py}"
+  echo '# edited' >>unrelated.py
   green snowflk sim campaign run calm.json --count 1 "${@:2}"
   says 'reusing the results'
   echo '# edited' >>"$1"
   green snowflk sim campaign run calm.json --count 1 "${@:2}"
   never_says 'reusing the results'
+}
+
+# The command does not name my_raft.py, so only rerunning seeds can reveal a change to it.
+changed_import_stops_campaign() {  # CODE
+  local results
+  exits "$1" snowflk sim campaign run "${@:2}"
+  results=$(cat campaigns/*/*/results.ndjson)
+  echo '# edited' >>my_raft.py
+  exits "$1" snowflk sim campaign run "${@:2}"
+  says 'reusing the results'
+  sed -i 's/{"term": self.term, /&"extra": 1, /' my_raft.py
+  exits 1 snowflk sim campaign run "${@:2}"
+  says 'no longer give the recorded runs'
+  [ "$(cat campaigns/*/*/results.ndjson)" = "$results" ] || fail "it has changed the results"
 }
 
 # ---- The table ----
@@ -217,10 +229,9 @@ parallel_jobs 2  "${hunt[@]}" --runs 5 --shards 2
 parallel_jobs 1  "${hunt[@]}" --runs 5 --seed 7
 parallel_jobs 1  "${hunt[@]}" --runs 5 --shard 1/2
 
-edit_restarts_campaign 'my node/main.py'        --node 'python3 "my node/main.py"'
-edit_restarts_campaign 'my node/main.py'        --node 'python3 "${NODE_HOME}"/main.py'
-edit_restarts_campaign 'my node/lib/second.py'  --node 'cd my\ node&&python3 main.py'
-edit_restarts_campaign snowflk_node.py          --node 'echo >> log; python3 -m my_raft'
-edit_restarts_campaign my_raft.py               --node start-node
-unrelated=log edit_restarts_campaign 'my node/lib/unused.rs'  --node 'cargo run'
+edit_restarts_campaign 'my node/main.py'  --node 'python3 "my node/main.py"'
+edit_restarts_campaign 'my node/main.py'  --node 'python3 "${NODE_HOME}"/main.py'
+changed_import_stops_campaign 0   calm.json --count 3 --node 'python3 "my node/main.py"'
+changed_import_stops_campaign 0   --seeds 1..9 --shard 1/2 --node 'cd .&&python3 -m my_raft'
+changed_import_stops_campaign 42  sometimes.json --count 9 --node 'python3 -m my_raft'
 END

@@ -10,7 +10,7 @@
 
 #include "core/base/hash.hpp"
 #include "sim/host/base/build_id.hpp"
-#include "sim/host/base/command_files.hpp"
+#include "sim/host/base/shell_words.hpp"
 #include "sim/host/os/linux.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -28,8 +28,8 @@ u32 hash_of_file(const std::string& path) {
   return static_cast<u32>(hash);
 }
 
-/// Hashes the --node command and its source files, regardless of their directory. The result is
-/// cached, so that a search does not attribute its earlier runs to code edited in the meantime.
+/// Hashes the --node command and the files that it names, but not those that they load. The result
+/// is cached, so that a search does not attribute its earlier runs to code edited in the meantime.
 std::string command_suffix(const Target& target) {
   thread_local std::map<std::string, std::string> suffixes;
   const std::string& command = target.user_code->command;
@@ -39,8 +39,9 @@ std::string command_suffix(const Target& target) {
   if (const char* faults = target.user_code->maelstrom_faults) {
     hash = hash64(as_bytes(std::string_view{faults}), hash);
   }
-  for (const std::filesystem::path& path : files_of_command(command)) {
-    hash += hash64(as_bytes(path.filename().string()), hash_of_file(path));
+  for (const std::string& word : split_shell_words(command)) {
+    std::error_code error;
+    if (std::filesystem::is_regular_file(word, error)) hash = mix64(hash + hash_of_file(word));
   }
   return suffix = fmt::format(".node.{:08x}", static_cast<u32>(hash));
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -115,6 +116,7 @@ std::string_view add_results_line(ShardFile& file, std::string_view line) {
   if (progress->failure) file.failures.push_back(*std::move(progress->failure));
   file.partly_checked.append(progress->partly_checked);
   file.cumulative = std::move(progress->cumulative);
+  if (file.first_checkpoint.ran == 0) file.first_checkpoint = file.cumulative;
   return {};
 }
 
@@ -157,6 +159,22 @@ std::string describe_identity_mismatch(const ShardIdentity& existing,
                : "holds fault coverage counters that differ from this build's";
   }
   return "holds results of a campaign with another --name or --twice";
+}
+
+std::vector<RecordedRuns> sample_of(const ShardFile& file) {
+  const ShardTotals& first =
+      file.first_checkpoint.ran > 0 ? file.first_checkpoint : file.cumulative;
+  if (first.ran == 0) return {};
+  const u64 first_seed = seeds_of(file.begin.identity).first;
+  std::vector<RecordedRuns> sample{{{first_seed, first_seed + first.ran - 1}, first.digests}};
+  std::set<std::string> signatures;
+  for (const CampaignFailure& failure : file.failures) {
+    const bool is_new_kind = signatures.insert(failure.signature).second;
+    if (!is_new_kind || failure.seed <= sample.front().seeds.last) continue;
+    sample.push_back({.seeds = {failure.seed, failure.seed}, .digests = {}});
+    add_run_digest(sample.back().digests, parse_digest(failure.digest).value_or(Digest{}));
+  }
+  return sample;
 }
 
 }  // namespace
@@ -269,6 +287,7 @@ std::optional<FileError> ShardResults::open(const ShardIdentity& identity,
     previous->cumulative = std::move(state->cumulative);
     partly_checked_ = std::move(state->partly_checked);
   }
+  sample_ = sample_of(*previous);
   cumulative_ = std::move(previous->cumulative);
   for (const CampaignFailure& failure : previous->failures) {
     if (!failure.file.empty()) trace_counts_by_signature_[failure.signature] += 1;

@@ -32,6 +32,7 @@ struct ShardFile {
   ShardHeader begin;
   std::vector<std::string> counters = {};  // the names of the fault coverage counters
   ShardTotals cumulative = {};
+  ShardTotals first_checkpoint = {};  // the totals in the first line that has any
   PartlyCheckedSeeds partly_checked = {};
   std::vector<CampaignFailure> failures = {};  // in the order of seeds
   u64 valid_bytes = 0;                         // up to the end of the last whole line
@@ -45,6 +46,17 @@ std::expected<std::optional<ShardFile>, FileError> parse_results(const std::stri
 /// the results in `file`.
 std::optional<ProgressLine> read_shard_checkpoint(const std::string& directory,
                                                   const ShardFile& file);
+
+/// Consecutive seeds that an earlier process has run, and the hash chain of their digests.
+struct RecordedRuns {
+  sim::SeedRange seeds;
+  Digest digests;
+};
+
+inline void add_run_digest(Digest& chain, const Digest& run) {
+  chain.add(run.high);
+  chain.add(run.low);
+}
 
 /// The results of the shard that this process runs.
 class ShardResults {
@@ -60,6 +72,10 @@ class ShardResults {
   [[nodiscard]] const std::map<std::string, u64>& traces() const {
     return trace_counts_by_signature_;
   }
+
+  /// A sample of the earlier runs: those up to the first checkpoint, and the first failure of each
+  /// kind.
+  [[nodiscard]] const std::vector<RecordedRuns>& sample() const { return sample_; }
 
   // The following return an error or nullopt. After an error, nothing more may be added.
 
@@ -87,6 +103,7 @@ class ShardResults {
   ShardTotals cumulative_;
   PartlyCheckedSeeds partly_checked_;  // since the last line
   std::map<std::string, u64> trace_counts_by_signature_;
+  std::vector<RecordedRuns> sample_;
 };
 
 }  // namespace snowflk::host

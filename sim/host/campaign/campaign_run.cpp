@@ -18,8 +18,7 @@ void add_run(ShardTotals& totals, const CompletedRun& run, const ShardIdentity& 
   totals.twice += run.twice ? 1 : 0;
   totals.events += run.result.events;
   totals.evidence.add(run.result.evidence);
-  totals.digests.add(run.result.digest.high);
-  totals.digests.add(run.result.digest.low);
+  add_run_digest(totals.digests, run.result.digest);
   totals.convergence_exempt += is_convergence_exempt(run) ? 1U : 0U;
   totals.undecided += is_undecided(run) ? 1U : 0U;
   totals.fault_coverage.resize(identity.fault_coverage);  // A run that crashed has counted nothing.
@@ -49,6 +48,34 @@ CampaignFailure report_failure(const LoadedScenario& loaded, CompletedRun& run, 
   if (driver.options().json) driver.out().line(progress_line({failure, totals}));
   driver.print_text(result_lines(loaded, run, false));
   return failure;
+}
+
+/// Reruns a sample of the recorded seeds, because the hash of a --node command misses the files
+/// that the program loads. Returns Exit::pass if their digests are unchanged.
+Exit check_program_unchanged(const LoadedScenario& loaded, const ShardResults& results, u32 jobs) {
+  u64 rerun_count = 0;
+  for (const RecordedRuns& recorded : results.sample()) {
+    SearchDriver driver{kCampaignPolicy, {.jobs = jobs}};
+    Digest digests;
+    driver.run_seeds(recorded.seeds, 0, seed_runner(loaded, false), [&](const CompletedRun& run) {
+      add_run_digest(digests, run.result.digest);
+      return true;
+    });
+    if (driver.failed_to_start()) return Exit::environment;
+    if (driver.interrupted()) return Exit::unfinished;
+    if (digests != recorded.digests) {
+      return fail_with(fmt::format(
+          "{}: seeds {}..{} no longer give the recorded runs, so the program has changed or is "
+          "nondeterministic: choose a new --name, or remove the campaign's directory",
+          results.path(), recorded.seeds.first, recorded.seeds.last));
+    }
+    rerun_count += size_of(recorded.seeds);
+  }
+  print_error(fmt::format(
+      "reusing the results of {} seeds, because {} of them were rerun with the same digests; use a "
+      "new --name to run them all again",
+      results.cumulative().ran, rerun_count));
+  return Exit::pass;
 }
 
 Exit finish_shard(const ShardIdentity& identity, const ShardResults& results,
@@ -105,12 +132,9 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
   if (problem) return fail_with(*problem);
 
   ShardTotals totals = results.cumulative();
-  // Depends on the kind of node: the hash of a --node command may miss files that it loads.
   if (totals.ran > 0 && loaded.target.kind == &kUserProgramTarget) {
-    print_error(
-        fmt::format("reusing the results of {} seeds, because the node's files appear unchanged; "
-                    "use a new --name to run them again",
-                    totals.ran));
+    const Exit exit = check_program_unchanged(loaded, results, options.jobs);
+    if (exit != Exit::pass) return exit;
   }
   if (totals.failed > 0) {
     log_failure({"earlier seeds", "campaign",

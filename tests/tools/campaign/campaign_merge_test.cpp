@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_results.hpp"
 #include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
 
@@ -49,6 +50,16 @@ std::string results_of(const ShardIdentity& identity, u64 ran, const std::vector
     }
   }
   return text + progress_line({.cumulative = cumulative}) + "\n";
+}
+
+TEST_CASE("a resumed shard samples its first checkpoint, and the first failure of each kind") {
+  const Scratch scratch;
+  scratch.file(kResultsFileName, results_of(identity_of(1), 50, {103, 105, 110, 112}));
+  ShardResults results{scratch.path(".")};
+  REQUIRE(!results.open(identity_of(1), {}, 1));
+  REQUIRE(results.sample().size() == 2);
+  CHECK(results.sample()[0].seeds == sim::SeedRange{101, 103});
+  CHECK(results.sample()[1].seeds == sim::SeedRange{110, 110});
 }
 
 TEST_CASE("lines of a campaign are read as they were written, and other lines are refused") {
