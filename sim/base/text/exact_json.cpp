@@ -6,8 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/text/line_cursor.hpp"
-
 namespace snowflk::sim {
 namespace {
 
@@ -33,87 +31,28 @@ bool parses_losslessly(std::string_view text, Json::number_float_t value) {
          digits == significant_digits(fmt::format("{:.{}e}", value, digits.size() - 1));
 }
 
-/// The SAX handler of nlohmann's parser.
-class ExactJsonBuilder {
- public:
-  using Kind = ExactJsonError::Kind;
+struct ExactJsonTree {
+  using Value = Json;
+  static constexpr std::size_t kDepthMax = kJsonDepthMax;
 
-  ExactJsonBuilder(Json& root, const LinePosition& position, std::vector<u64>* element_lines)
-      : root_(root), position_(position), element_lines_(element_lines) {}
-
-  bool null() { return scalar(nullptr); }
-  bool boolean(bool value) { return scalar(value); }
-  bool number_integer(Json::number_integer_t value) { return scalar(value); }
-  bool number_unsigned(Json::number_unsigned_t value) { return scalar(value); }
-  bool number_float(Json::number_float_t value, const std::string& text) {
-    if (parses_losslessly(text, value)) return scalar(value);
-    return scalar(Json::binary(std::vector<u8>(text.begin(), text.end())));
+  static Json make(const auto& value) { return value; }
+  static Json make(Json::number_float_t value, const std::string& text) {
+    if (parses_losslessly(text, value)) return value;
+    return Json::binary(std::vector<u8>(text.begin(), text.end()));
   }
-  bool string(const std::string& value) { return scalar(value); }
-  static bool binary(const Json::binary_t& /*value*/) { return false; }
-  bool start_object(std::size_t /*size*/) { return open(Json::value_t::object); }
-  bool start_array(std::size_t /*size*/) { return open(Json::value_t::array); }
-  bool end_object() { return close(); }
-  bool end_array() { return close(); }
-  bool key(const std::string& name) {
-    keys_.push_back(name);
+  void locate(const Json& /*value*/, u32 line, std::size_t depth) const {
+    if (element_lines != nullptr && depth == 1) element_lines->push_back(line);
+  }
+  static void append(Json& array, Json value) { array.push_back(std::move(value)); }
+  /// A key may be repeated with the same value.
+  static bool insert(Json& object, const std::string& key, Json value) {
+    const auto [member, is_new] = object.get_ref<Json::object_t&>().try_emplace(key);
+    if (!is_new && dump_exact_json(member->second) != dump_exact_json(value)) return false;
+    member->second = std::move(value);
     return true;
   }
-  bool parse_error(std::size_t /*byte*/, const std::string& token, const Json::exception& error) {
-    constexpr int kNumberOverflow = 406;
-    return fail(error.id == kNumberOverflow ? Kind::number_too_large : Kind::syntax, token);
-  }
 
-  [[nodiscard]] const ExactJsonError& error() const { return error_; }
-
- private:
-  void record_line() {
-    if (element_lines_ != nullptr && open_containers_.size() == 1) {
-      element_lines_->push_back(position_.line);
-    }
-  }
-  bool scalar(Json value) {
-    record_line();
-    return add(std::move(value));
-  }
-  bool open(Json::value_t type) {
-    if (open_containers_.size() == kJsonDepthMax) return fail(Kind::too_deep, {});
-    record_line();
-    open_containers_.emplace_back(type);
-    return true;
-  }
-  bool close() {
-    Json value = std::move(open_containers_.back());
-    open_containers_.pop_back();
-    return add(std::move(value));
-  }
-  bool add(Json value) {
-    if (open_containers_.empty()) {
-      root_ = std::move(value);
-    } else if (open_containers_.back().is_array()) {
-      open_containers_.back().push_back(std::move(value));
-    } else {
-      const auto [member, is_new] =
-          open_containers_.back().get_ref<Json::object_t&>().try_emplace(keys_.back());
-      if (!is_new && dump_exact_json(member->second) != dump_exact_json(value)) {
-        return fail(Kind::conflicting_key, keys_.back());
-      }
-      member->second = std::move(value);
-      keys_.pop_back();
-    }
-    return true;
-  }
-  bool fail(Kind kind, const std::string& token) {
-    error_ = {.kind = kind, .line = position_.line, .token = token};
-    return false;
-  }
-
-  Json& root_;
-  const LinePosition& position_;
-  std::vector<u64>* element_lines_;
-  std::vector<Json> open_containers_;  // unfinished containers, the innermost last
-  std::vector<std::string> keys_;      // keys of the object members being parsed
-  ExactJsonError error_;
+  std::vector<u64>* element_lines;
 };
 
 bool contains_high_precision_number(const Json& value) {
@@ -123,17 +62,12 @@ bool contains_high_precision_number(const Json& value) {
 
 }  // namespace
 
-std::expected<Json, ExactJsonError> parse_exact_json(std::string_view text,
-                                                     std::vector<u64>* element_lines) {
-  Json root;
-  LinePosition position;
-  ExactJsonBuilder builder{root, position, element_lines};
-  if (!Json::sax_parse(LineCursor{std::to_address(text.begin()), &position},
-                       LineCursor{std::to_address(text.end()), &position}, &builder)) {
-    return std::unexpected(builder.error());
-  }
-  if (text.contains('\0')) {
-    return std::unexpected(ExactJsonError{.line = position.line, .token = {}});
+std::expected<Json, JsonError> parse_exact_json(std::string_view text,
+                                                std::vector<u64>* element_lines) {
+  auto root = JsonReader<ExactJsonTree>::read(text, {element_lines});
+  if (const std::size_t nul = text.find('\0'); root && nul != std::string_view::npos) {
+    const auto line = 1 + std::ranges::count(text.substr(0, nul), '\n');
+    return std::unexpected(JsonError{.line = static_cast<u32>(line)});
   }
   return root;
 }

@@ -11,22 +11,16 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/types.hpp"
+#include "sim/base/text/json_reader.hpp"
 
 namespace snowflk::sim {
 
 /// Values are copied and printed recursively, so their depth is bounded.
 inline constexpr std::size_t kJsonDepthMax = 64;
 
-struct ExactJsonError {
-  enum class Kind : u8 { syntax, too_deep, number_too_large, conflicting_key };
-  Kind kind = Kind::syntax;
-  u64 line = 1;
-  std::string token;  // the number or the key
-};
-
 /// A number that 64 bits would round is stored as text: see high_precision_number_text(). If the
 /// root is an array, `element_lines` receives the line on which each element starts.
-std::expected<nlohmann::json, ExactJsonError> parse_exact_json(
+std::expected<nlohmann::json, JsonError> parse_exact_json(
     std::string_view text, std::vector<u64>* element_lines = nullptr);
 
 /// The original text of `value`, if it is a number that 64 bits would round.

@@ -359,8 +359,8 @@ std::expected<History, InputError> read_events(const Json& array, std::span<cons
 }
 
 /// Formats a JSON parse error. `syntax` describes the expected input.
-std::string json_error_text(const ExactJsonError& error, std::string_view syntax) {
-  using Kind = ExactJsonError::Kind;
+std::string json_error_text(const JsonError& error, std::string_view syntax) {
+  using Kind = JsonError::Kind;
   const std::string token = error.token.substr(0, 40);
   switch (error.kind) {
     case Kind::syntax: break;

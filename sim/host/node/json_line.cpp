@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::size_t kExcerptBytes = 100;
 
-[[noreturn]] void throw_invalid_json(std::string_view line, const sim::ExactJsonError& error) {
-  using Kind = sim::ExactJsonError::Kind;
+[[noreturn]] void throw_invalid_json(std::string_view line, const sim::JsonError& error) {
+  using Kind = sim::JsonError::Kind;
   const std::string excerpt = sim::printable(line, kExcerptBytes);
   const std::string token = sim::printable(error.token, kExcerptBytes);
   switch (error.kind) {

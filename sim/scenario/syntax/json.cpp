@@ -1,4 +1,3 @@
-// nlohmann's parser, fed through an iterator that counts lines.
 #include "sim/scenario/syntax/json.hpp"
 
 #include <algorithm>
@@ -8,8 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "core/base/assert.hpp"
-#include "sim/base/text/line_cursor.hpp"
+#include "sim/base/text/json_reader.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 
 namespace snowflk::sim::scenario {
@@ -27,99 +25,46 @@ std::string_view strip_error_prefix(std::string_view message) {
   return colon == std::string_view::npos ? message : message.substr(colon + 2);
 }
 
-class Builder {
- public:
-  using Json = nlohmann::json;
+struct ValueTree {
+  using Value = scenario::Value;
+  static constexpr std::size_t kDepthMax = scenario::kDepthMax;
 
-  explicit Builder(const LinePosition& position) : position_(position) {}
-
-  bool null() { return add(ValueKind::null) != nullptr; }
-  bool boolean(bool value) { return add(ValueKind::boolean, &Value::boolean, value); }
-  bool number_integer(i64 value) { return add(ValueKind::integer, &Value::integer, value); }
-  bool number_unsigned(Json::number_unsigned_t value) {
-    if (value <= static_cast<u64>(INT64_MAX)) return number_integer(static_cast<i64>(value));
-    return add(ValueKind::number, &Value::text, fmt::format("{}", value));
+  static Value make(std::nullptr_t) { return {}; }
+  static Value make(bool value) { return {.kind = ValueKind::boolean, .boolean = value}; }
+  static Value make(i64 value) { return {.kind = ValueKind::integer, .integer = value}; }
+  static Value make(u64 value) {
+    if (std::in_range<i64>(value)) return make(static_cast<i64>(value));
+    return {.kind = ValueKind::number, .text = std::to_string(value)};
   }
-  bool number_float(Json::number_float_t, const std::string& source_text) {
-    return add(ValueKind::number, &Value::text, source_text);
+  static Value make(nlohmann::json::number_float_t /*value*/, const std::string& text) {
+    return {.kind = ValueKind::number, .text = text};
   }
-  bool string(const std::string& value) { return add(ValueKind::text, &Value::text, value); }
-  bool binary(const Json::binary_t&) { return false; }
-  bool start_object(std::size_t) { return open(ValueKind::object); }
-  bool start_array(std::size_t) { return open(ValueKind::list); }
-  bool end_object() { return close(); }
-  bool end_array() { return close(); }
-  bool key(const std::string& name) {
-    Value& object = *open_containers_.back();
-    if (object.find(name) != nullptr) {
-      return fail(fmt::format("duplicate key \"{}\"", name));
-    }
-    object.keys.push_back(name);
+  static Value make(const std::string& text) { return {.kind = ValueKind::text, .text = text}; }
+  static Value make(nlohmann::json::value_t type) {
+    return {.kind = type == nlohmann::json::value_t::object ? ValueKind::object : ValueKind::list};
+  }
+  static void locate(Value& value, u32 line, std::size_t /*depth*/) { value.line = line; }
+  static void append(Value& list, Value value) { list.items.push_back(std::move(value)); }
+  static bool insert(Value& object, const std::string& key, Value value) {
+    if (object.find(key) != nullptr) return false;
+    object.keys.push_back(key);
+    object.items.push_back(std::move(value));
     return true;
   }
-  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
-    constexpr int kNumberOverflow = 406;  // nlohmann's exception id
-    if (error.id == kNumberOverflow) return fail("the number is too large");
-    const std::string text{strip_error_prefix(error.what())};
-    // Newer versions of the library call an input empty if it starts with a NUL byte.
-    const bool is_nul = text.starts_with("attempting to parse an empty input");
-    return fail(is_nul ? "syntax error: the file starts with a NUL byte" : text);
-  }
-
-  std::expected<Value, ParseError> take() {
-    if (!error_.text.empty()) return std::unexpected(std::move(error_));
-    return std::move(root_);
-  }
-
- private:
-  // `open_containers_` points only to open containers. No list grows while one of its items is
-  // open, so these pointers stay valid.
-  Value* add(ValueKind kind) {
-    Value& value = open_containers_.empty() ? root_ : open_containers_.back()->items.emplace_back();
-    value.kind = kind;
-    value.line = position_.line;
-    return &value;
-  }
-  template <class T>
-  bool add(ValueKind kind, T Value::* member, const T& content) {
-    add(kind)->*member = content;
-    return true;
-  }
-  bool open(ValueKind kind) {
-    if (open_containers_.size() == kDepthMax) {
-      return fail(fmt::format("nested deeper than {} levels", kDepthMax));
-    }
-    open_containers_.push_back(add(kind));
-    return true;
-  }
-  bool close() {
-    SNOWFLK_ASSERT(!open_containers_.empty());
-    open_containers_.pop_back();
-    return true;
-  }
-  bool fail(std::string text) {
-    error_ = ParseError{.line = position_.line, .path = path(), .text = std::move(text)};
-    return false;
-  }
-  [[nodiscard]] std::string path() const {
-    std::string path = "$";
-    for (std::size_t level = 0; level + 1 < open_containers_.size(); ++level) {
-      const Value& container = *open_containers_[level];
-      path += container.kind == ValueKind::object ? fmt::format(".{}", container.keys.back())
-                                                  : fmt::format("[{}]", container.items.size() - 1);
-    }
-    if (!open_containers_.empty() &&
-        open_containers_.back()->keys.size() > open_containers_.back()->items.size()) {
-      path += fmt::format(".{}", open_containers_.back()->keys.back());
-    }
-    return path;
-  }
-
-  const LinePosition& position_;
-  Value root_;
-  std::vector<Value*> open_containers_;
-  ParseError error_;
 };
+
+std::string json_error_message(const JsonError& error) {
+  switch (error.kind) {
+    case JsonError::Kind::syntax: break;
+    case JsonError::Kind::too_deep: return fmt::format("nested deeper than {} levels", kDepthMax);
+    case JsonError::Kind::number_too_large: return "the number is too large";
+    case JsonError::Kind::conflicting_key: return fmt::format("duplicate key \"{}\"", error.token);
+  }
+  const std::string text{strip_error_prefix(error.message)};
+  // Newer versions of the library call an input empty if it starts with a NUL byte.
+  const bool is_nul = text.starts_with("attempting to parse an empty input");
+  return is_nul ? "syntax error: the file starts with a NUL byte" : text;
+}
 
 }  // namespace
 
@@ -170,14 +115,11 @@ std::expected<Value, ParseError> parse_json(std::string_view text) {
   }
   const auto strict_json = to_strict_json(text);
   if (!strict_json) return std::unexpected(strict_json.error());
-  LinePosition position;
-  Builder builder{position};
-  const char* const begin = strict_json->data();
-  const char* const end = begin + strict_json->size();
-  // The builder records the first error, so the return value is redundant.
-  static_cast<void>(nlohmann::json::sax_parse(LineCursor{begin, &position},
-                                              LineCursor{end, &position}, &builder));
-  return builder.take();
+  auto root = JsonReader<ValueTree>::read(*strict_json);
+  if (root) return *std::move(root);
+  const JsonError& error = root.error();
+  return std::unexpected(
+      ParseError{.line = error.line, .path = error.path, .text = json_error_message(error)});
 }
 
 }  // namespace snowflk::sim::scenario

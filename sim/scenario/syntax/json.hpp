@@ -36,9 +36,9 @@ struct Value {
   u32 line = 0;
   bool boolean = false;
   i64 integer = 0;
-  std::string text;               // a string, or the source text of a non-integer number
-  std::vector<std::string> keys;  // an object's unique keys; keys[i] names items[i]
-  std::vector<Value> items;       // a list's elements or an object's values
+  std::string text = {};               // a string, or the source text of a non-integer number
+  std::vector<std::string> keys = {};  // an object's unique keys; keys[i] names items[i]
+  std::vector<Value> items = {};       // a list's elements or an object's values
 
   /// The member `key` of an object; null if there is none.
   [[nodiscard]] const Value* find(std::string_view key) const;

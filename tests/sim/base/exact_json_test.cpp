@@ -21,4 +21,15 @@ TEST_CASE("other JSON is printed in canonical form") {
   CHECK(dump_exact_json(parse_exact_json(text).value()) == nlohmann::json::parse(text).dump());
 }
 
+TEST_CASE("JSON errors and the elements of the root array have their lines") {
+  std::vector<u64> lines;
+  REQUIRE(parse_exact_json("[1\n,\n[2,\n3],{}]", &lines));
+  CHECK(lines == std::vector<u64>{1, 3, 4});
+  const JsonError conflict = parse_exact_json("[0,{\"a\":1,\n\"a\":[\n]}]").error();
+  CHECK(conflict.kind == JsonError::Kind::conflicting_key);
+  CHECK(conflict.line == 2);
+  CHECK(conflict.path == "$[1]");
+  CHECK(parse_exact_json(std::string{"1\n"} + '\0' + "\n2").error().line == 2);
+}
+
 }  // namespace snowflk::sim
