@@ -5,6 +5,7 @@
 #include <array>
 #include <sstream>
 
+#include "core/base/byte_order_mark.hpp"
 #include "real/config/config.hpp"
 
 namespace snowflk::real::openssl {
@@ -25,7 +26,9 @@ Result<std::string> read_pem(const std::string& path) {
   std::string stripped;
   std::istringstream lines{*text};
   for (std::string line; std::getline(lines, line);) {
-    line.erase(0, line.find_first_not_of(" \t\xef\xbb\xbf"));
+    line.erase(0, line.find_first_not_of(" \t"));
+    line = strip_byte_order_mark(line).value_or(line);
+    line.erase(0, line.find_first_not_of(" \t"));
     if (!line.starts_with('#')) stripped.append(line).append("\n");
   }
   return stripped;

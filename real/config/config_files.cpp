@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/base/byte_order_mark.hpp"
 #include "real/config/config.hpp"
 
 namespace snowflk::real {
@@ -48,10 +49,8 @@ std::string with_lf_endings(std::string_view text) {
 }
 
 Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin) {
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    return permanent_failure(origin + " is in UTF-16: save it as UTF-8");
-  }
-  return text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0);
+  if (const auto stripped = strip_byte_order_mark(text)) return *stripped;
+  return permanent_failure(origin + " is in UTF-16: save it as UTF-8");
 }
 
 }  // namespace snowflk::real

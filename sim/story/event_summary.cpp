@@ -7,7 +7,6 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/options.hpp"
-#include "sim/story/sort_by_time.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -86,7 +85,7 @@ std::string EventSummary::describe_client_activity() const {
 
 void EventSummary::flush_fault_counter(FaultCounter& faults, std::string_view singular,
                                        std::string_view plural, VirtualTime now, bool flush_all,
-                                       std::vector<SummaryLine>& lines) {
+                                       std::list<SummaryLine>& lines) {
   if (!faults.span.is_due(now, flush_all)) return;
   std::string text = faults.count == 1
                          ? fmt::format("{}:", singular)
@@ -98,8 +97,8 @@ void EventSummary::flush_fault_counter(FaultCounter& faults, std::string_view si
   faults = FaultCounter{};
 }
 
-std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
-  std::vector<SummaryLine> lines;
+std::list<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
+  std::list<SummaryLine> lines;
   if (clients_.is_due(now, flush_all)) {
     lines.push_back({.at = clients_.last, .actor = Actor{}, .text = describe_client_activity()});
     clients_ = TimeSpan{};
@@ -114,7 +113,7 @@ std::vector<SummaryLine> EventSummary::take(VirtualTime now, bool flush_all) {
     appends_ = Range{};
     commits_ = Range{};
   }
-  stable_sort_by_time(lines, &SummaryLine::at);
+  lines.sort([](const SummaryLine& a, const SummaryLine& b) { return a.at < b.at; });
   return lines;
 }
 

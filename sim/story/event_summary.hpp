@@ -4,10 +4,10 @@
 #pragma once
 
 #include <array>
+#include <list>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "core/base/types.hpp"
 #include "sim/base/history.hpp"
@@ -38,7 +38,7 @@ class EventSummary {
 
   /// Removes and returns the summary lines that are due at `now`, in time order. Unless `flush_all`
   /// is set, client, clock and disk counts are held until they span one second.
-  std::vector<SummaryLine> take(VirtualTime now, bool flush_all);
+  std::list<SummaryLine> take(VirtualTime now, bool flush_all);
 
  private:
   struct Range {
@@ -65,7 +65,7 @@ class EventSummary {
   [[nodiscard]] std::string describe_client_activity() const;
   static void flush_fault_counter(FaultCounter& faults, std::string_view singular,
                                   std::string_view plural, VirtualTime now, bool flush_all,
-                                  std::vector<SummaryLine>& lines);
+                                  std::list<SummaryLine>& lines);
 
   Actor leader_;
   VirtualTime last_leader_event_at_;

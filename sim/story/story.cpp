@@ -10,7 +10,6 @@
 #include "sim/base/user/user_frame.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/story/sort_by_time.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -211,7 +210,7 @@ void Story::flush_counts() {
 void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
                        bool always_print) {
   if (lines.empty()) return;
-  std::vector<RepeatedStep> repeats;
+  std::list<RepeatedStep> repeats;
   if (!actor.node.nobody()) {
     std::string text;
     for (const StoryLine& story_line : lines) text += (text.empty() ? "" : "; ") + story_line.text;
@@ -227,10 +226,10 @@ void Story::print_step(VirtualTime at, const Actor& actor, const StoryLines& lin
   for (const StoryLine& story_line : lines) print(at, actor, story_line);
 }
 
-void Story::flush_summaries(VirtualTime now, bool all, std::vector<RepeatedStep> repeats) {
+void Story::flush_summaries(VirtualTime now, bool all, std::list<RepeatedStep> repeats) {
   std::erase_if(repeats,
                 [](const RepeatedStep& repeated_step) { return repeated_step.times == 0; });
-  stable_sort_by_time(repeats, &RepeatedStep::last);
+  repeats.sort([](const RepeatedStep& a, const RepeatedStep& b) { return a.last < b.last; });
   auto next = repeats.begin();
   for (const SummaryLine& line : summary_.take(now, all)) {
     for (; next != repeats.end() && next->last < line.at; ++next) print_repeats(*next);

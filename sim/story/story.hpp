@@ -9,6 +9,7 @@
 #pragma once
 
 #include <array>
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -82,7 +83,7 @@ class Story {
   void print_step(VirtualTime at, const Actor& actor, const StoryLines& lines,
                   bool always_print = false);
   /// Prints the summaries that are due, merged with `repeats` in time order.
-  void flush_summaries(VirtualTime now, bool all, std::vector<RepeatedStep> repeats);
+  void flush_summaries(VirtualTime now, bool all, std::list<RepeatedStep> repeats);
   void flush_counts();
   void print_repeats(const RepeatedStep& repeats);
   void print(VirtualTime at, const Actor& actor, const StoryLine& story_line);

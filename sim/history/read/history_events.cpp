@@ -333,8 +333,9 @@ std::string normalize_line_endings(std::string_view text) {
 
 std::expected<History, InputError> read_history(std::string_view text,
                                                 ReadDiagnostics& diagnostics) {
-  if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Error});
-  if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+  const auto utf8 = utf8_text_of(text);
+  if (!utf8) return std::unexpected(InputError{.line = 1, .what = kUtf16Error});
+  text = *utf8;
   auto history = text.contains('\r') ? read_any_format(normalize_line_endings(text), diagnostics)
                                      : read_any_format(text, diagnostics);
   // An empty history would pass and so hide that nothing was recorded.

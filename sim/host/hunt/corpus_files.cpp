@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/byte_order_mark.hpp"
 #include "core/base/hash.hpp"
 #include "sim/host/base/parse.hpp"
 
@@ -28,7 +29,7 @@ std::string corpus_text(const Corpus& corpus) {
 
 std::optional<FileError> parse_corpus(const std::string& name, std::string_view text,
                                       Corpus& corpus) {
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+  text = strip_byte_order_mark(text).value_or(text);
   if (!text.empty() && take_corpus_line(text) != kCorpusHeader) {
     return make_line_error(
         name, 1,

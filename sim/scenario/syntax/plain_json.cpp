@@ -25,7 +25,7 @@ std::size_t character_size(std::string_view text) {
 }
 
 std::optional<ParseError> validate_encoding(std::string_view file) {
-  if (is_utf16(file)) return ParseError{.path = {}, .text = kUtf16Error};
+  if (!utf8_text_of(file)) return ParseError{.path = {}, .text = kUtf16Error};
   u32 line = 1;
   for (std::string_view rest = file; !rest.empty();) {
     const std::size_t size = character_size(rest);

@@ -58,9 +58,9 @@ TEST_CASE("frequent events of clients, clocks and disks are summed up in a line 
   CHECK(gathered.take(VirtualTime{9}, false).empty());
   const auto lines = gathered.take(VirtualTime{9}, true);
   REQUIRE(lines.size() == 2);
-  CHECK(lines[0].text == "clients: 1 sent, 1 answered");
-  CHECK(lines[0].at == VirtualTime{6});
-  CHECK(lines[1].text == "wall clocks jump, 2 times in total: n1 n3");
+  CHECK(lines.front().text == "clients: 1 sent, 1 answered");
+  CHECK(lines.front().at == VirtualTime{6});
+  CHECK(lines.back().text == "wall clocks jump, 2 times in total: n1 n3");
   CHECK(gathered.take(VirtualTime{10}, true).empty());
   gathered.failed_read(VirtualTime{10}, NodeId{2});
   CHECK(gathered.take(VirtualTime{10}, true).front().text == "a disk read fails: n2");

@@ -1,6 +1,8 @@
 #include "tools/cli/gallery/thumbnail.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <numbers>
 
 #include <fmt/format.h>
 
@@ -68,25 +70,16 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
   return svg + circle("up", radius, term_colour(actor.term.value)) + label(at, "name", name);
 }
 
-/// `length` times the sine, by Bhaskara's approximation (error below 0.2 %). Avoids loading libm at
-/// startup.
-constexpr long scaled_sine(long length, long degrees) {
-  const long product = degrees % 180 * (180 - degrees % 180);
-  const long rounded = (8 * length * product / (40'500 - product) + 1) / 2;
-  return degrees % 360 < 180 ? rounded : -rounded;
-}
-static_assert(scaled_sine(58, 72) == 55 && scaled_sine(58, 210) == -29 &&
-              scaled_sine(58, 450) == 58);
-
 /// Draws the nodes in a ring, clockwise from n1 at the top.
 std::string draw_node_ring(const sim::World& world, long middle, bool is_full_width) {
-  const long ring_radius = is_full_width ? 58 : 52;
+  const double ring_radius = is_full_width ? 58 : 52;
   // With an odd number of nodes none is at the bottom, so shift the ring down to centre it.
   const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
   const auto position_of = [&](NodeId node) {
-    const long degrees = 360L * (node.value - 1) / world.size();
-    return Point{.x = middle + scaled_sine(ring_radius, degrees),
-                 .y = centre - scaled_sine(ring_radius, degrees + 90)};
+    // No coordinate comes within 1e-5 of a half pixel, so every libm rounds to the same one.
+    const double angle = 2 * std::numbers::pi * (node.value - 1) / world.size();
+    return Point{.x = middle + std::lround(ring_radius * std::sin(angle)),
+                 .y = centre - std::lround(ring_radius * std::cos(angle))};
   };
   std::string links;
   std::string nodes;
