@@ -38,7 +38,6 @@ add_library(snowflk_core STATIC $<TARGET_OBJECTS:snowflk_raft_objects> ${store_s
 target_link_libraries(snowflk_core PUBLIC snowflk_core_options PRIVATE snowflk_core_warnings)
 target_compile_options(snowflk_core PRIVATE -fno-exceptions ${without_type_names})
 target_precompile_headers(snowflk_core REUSE_FROM snowflk_raft_objects)
-add_library(snowflk::core ALIAS snowflk_core)
 
 snowflk_join(snowflk_core node node/)
 snowflk_join(snowflk_core bitcask bitcask/)

@@ -32,7 +32,6 @@ foreach(target snowflk_sim snowflk_sim_run)
     snowflk_image snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
   snowflk_distrust_string_warnings(${target})
 endforeach()
-add_library(snowflk::sim ALIAS snowflk_sim)
 
 # world.cpp is compiled alone, because tests link their own versions of it (snowflk_planted).
 set(cold chain page story swarm trace_file scenario/file scenario/syntax scenario/verbs

@@ -116,7 +116,6 @@ void write_detailed_fields(JsonWriter& json, const StepRecord& record) {
   for (const bitcask::DiskRead& read : effects.reads) {
     json.begin_object().members(read).end_object();
   }
-  json.end_array().key("g").begin_array();  // Always empty; kept for format compatibility.
   json.end_array().key("h").begin_array();
   for (const node::Halt& halt : effects.halt) {
     json.begin_object().member("kind", name_of(halt.kind)).end_object();

@@ -38,7 +38,6 @@ std::string_view long_key_name(std::string_view key) {
       {"x", "effects: disk"},
       {"r", "effects: replies"},
       {"q", "effects: reads"},
-      {"g", "effects: closed"},
       {"h", "effects: halt"},
       {"w", "effects: deadline"}};
   const auto* found =
@@ -265,9 +264,11 @@ std::optional<Difference> difference_of(const RunFile& a, const RunFile& b,
     if (in_a[at] == in_b[at]) continue;
     Json line_a = Json::parse(in_a[at], nullptr, false);
     Json line_b = Json::parse(in_b[at], nullptr, false);
-    if (compare_mode == CompareMode::effects && line_a.is_object() && line_b.is_object()) {
-      line_a.erase("state");
-      line_b.erase("state");
+    if (line_a.is_object() && line_b.is_object()) {
+      for (Json* line : {&line_a, &line_b}) {
+        line->erase("g");  // Up to release 0.4, each full event had this empty list.
+        if (compare_mode == CompareMode::effects) line->erase("state");
+      }
       if (line_a == line_b) continue;
     }
     Difference difference = first_differing_field(line_a, line_b);

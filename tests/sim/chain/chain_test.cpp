@@ -141,6 +141,13 @@ TEST_CASE("a difference that only the state shows is marked for a closer look") 
   CHECK(difference->state_only);
 }
 
+TEST_CASE("the empty list that release 0.4 wrote into each event is no difference") {
+  const std::string a = header() + R"({"i":5,"t":1,"k":"x","g":[],"d":"0","state":"a"})" + "\n";
+  const std::string b = header() + R"({"i":5,"t":1,"k":"x","d":"0","state":"a"})" + "\n";
+  REQUIRE(count_events(recording_of(a)) == 1);
+  CHECK_FALSE(difference_of(recording_of(a), recording_of(b)));
+}
+
 TEST_CASE("runs of different seeds or scenarios are not compared") {
   const std::string a = header(7);
   const std::string b = header(8);
