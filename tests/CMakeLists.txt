@@ -369,8 +369,6 @@ foreach(scenario IN LISTS scenarios)
   snowflk_test(NAME ${name}/long LONG simulations
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
-snowflk_test(NAME scenarios/current_release COMMAND ${SNOWFLK_PYTHON} -B
-  ${CMAKE_CURRENT_SOURCE_DIR}/sim/current_release.py $<TARGET_FILE:snowflk> 1..2)
 snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
 # Fault coverage: every fault class must hit every protocol phase that it can. The rarest pairs
 # occur about once in 15,000 seeds.
@@ -404,7 +402,7 @@ snowflk_test(NAME explore/crash_points/long LONG simulations
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # may stop before trying all crash points
-set(part --newest)
+set(part)
 if(SNOWFLK_SANITIZE)
   set(part --quick)
 endif()
@@ -415,8 +413,6 @@ if(NOT SNOWFLK_SANITIZE)  # `digests` is an integration test, and a new compiler
   snowflk_test(NAME digests/sample
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> --quick)
 endif()
-snowflk_test(NAME digests/long LONG simulations
-  COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 
 # Dependence on uninitialised memory or addresses must be detected and located. An extra random draw
 # must change nothing else. The searches must kill the mutants.
@@ -483,10 +479,10 @@ if(NOT SNOWFLK_SANITIZE)
   endforeach()
   set_tests_properties(mutants/check scripts/mutants_test
     PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
-  file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant
+  file(GLOB benchmark_mutants CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/hunt_benchmark/*.mutant
     ${PROJECT_SOURCE_DIR}/tests/held_out/*.mutant)
-  snowflk_test(NAME mutants/yardstick
-    COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})
+  snowflk_test(NAME mutants/hunt_benchmark
+    COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${benchmark_mutants})
   # Checks the source tree against the project's lint rules.
   set(tidy ${SNOWFLK_PYTHON} ${PROJECT_SOURCE_DIR}/tools/tidy)
   snowflk_test(NAME tidy/tree COMMAND ${tidy} tree ${PROJECT_SOURCE_DIR})

@@ -13,7 +13,6 @@ set(integration_patterns
   # Long end-to-end runs of the searches, the commands, the examples and the development scripts.
   "digests"
   "examples/(counter|endless|judged|locks|profiles|stock)"
-  "scenarios/current_release"
   "scripts/.*"
   "sim/(play/playground|search/exhaustive|search/recorded_worlds|story/order)_test"
   "swarm/beyond"

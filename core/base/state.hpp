@@ -11,8 +11,7 @@
 // The simulator uses these lists to compare, hash and print whole simulated clusters (sim/state). A
 // list names every member in declaration order. SNOWFLK_NOT_STATE excludes members such as scratch
 // buffers, options and derived data. An incomplete list fails to compile where it is used, because
-// a structured binding must name every member. A renamed member needs an entry in
-// sim/state/released_names.cpp.
+// a structured binding must name every member.
 #pragma once
 
 namespace snowflk {

@@ -85,18 +85,6 @@ class KeyValueMachine final : public machine::Machine {
     return needs;
   }
 
-  /// Protocol versions without key expiry accept KEEPTTL but have no flag for it, so strip the
-  /// flag.
-  [[nodiscard]] std::vector<std::byte> downgrade_command(Bytes command,
-                                                         u16 version) const override {
-    if (version >= kExpiryMinVersion || !has_opcode(command, Op::set)) return {};
-    const auto view = decode_command(command);
-    if (!view || !view->has(kKeepTtl)) return {};
-    std::vector<std::byte> downgraded{command.begin(), command.end()};
-    bitcask::store_le(downgraded.data() + 2, static_cast<u16>(view->flags() - kKeepTtl));
-    return downgraded;
-  }
-
   ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return ApplyStatus::malformed;

@@ -239,12 +239,6 @@ class Machine {
       Bytes /*command*/, const bitcask::Records& /*records*/) const {
     return {};
   }
-  /// Rewrites a command for a cluster on the older protocol `version`. Returns an empty vector if
-  /// that is unnecessary or impossible.
-  [[nodiscard]] virtual std::vector<std::byte> downgrade_command(Bytes /*command*/,
-                                                                 u16 /*version*/) const {
-    return {};
-  }
   /// Applies a committed command. Must tolerate malformed bytes.
   virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;
   /// Executes a read-only command. REQUIRES: `classify()` classified it as `Access::read`.
@@ -280,8 +274,7 @@ class Machine {
   [[nodiscard]] virtual u64 saved_bytes() const { return 0; }
   /// Restores the output of save(), which may come from a different binary.
   [[nodiscard]] virtual LoadResult load(Bytes snapshot);
-  /// save() and load() in the legacy positional format, used before `kFullStateMinVersion`.
-  virtual void save_in_positional_format(std::vector<std::byte>& out) const { save(out); }
+  /// Loads a snapshot from before `kFullStateMinVersion`, which identifies fields by position.
   [[nodiscard]] virtual LoadResult load_from_positional_format(Bytes snapshot) {
     return load(snapshot);
   }

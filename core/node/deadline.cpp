@@ -81,9 +81,7 @@ LogIndex Parts::last_applicable_index() const {
 /// Whether applying must pause until derived values (results of commands such as APPEND) are
 /// flushed. A small entry can compute a large value, which stays in memory until it is written.
 bool Parts::awaits_derived_flush() const {
-  constexpr u16 kMinProtocolVersion = 6;
-  return options_.version >= kMinProtocolVersion &&
-         store_.buffered_derived_bytes() > options_.bounds.derived_bytes_max;
+  return store_.buffered_derived_bytes() > options_.bounds.derived_bytes_max;
 }
 
 /// Whether a leader should begin a transfer, or step down after one has failed, because its disk is

@@ -43,8 +43,9 @@ void Parts::on(const Context& context, const FrameReceived& input) {
   if (const auto* other = std::get_if<wire::OtherHistory>(&frame->body)) {
     return on_other_history(context, from, *other);
   }
-  if (const auto peer_message = membership_.decode_handshake(context, *frame)) {
-    return on_directory_handshake(context, *peer_message, *frame);
+  if (const auto* directories = std::get_if<wire::Directories>(&frame->body)) {
+    const auto handshake = PeerHandshake::of(from, *directories);
+    if (handshake) return on_directory_handshake(context, *handshake, *frame);
   }
   if (phase_ == Phase::refusing) return on_message_while_damaged(context, from, frame->body);
   if (phase_ != Phase::running || membership_.awaits_handshake(context, *frame)) return;
@@ -55,14 +56,13 @@ void Parts::on(const Context& context, const FrameReceived& input) {
 
 void Parts::on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
                                    const wire::Frame& frame) {
-  // An earlier release does not tell its age, but was there first.
+  // The previous release does not tell its age, but was there first.
   if (frame.minor < wire::OtherHistory::kMinProtocolVersion &&
       membership_.directories().is_from_other_history(peer_message)) {
     on_other_history(context, frame.from, {membership_.directories().own(), WallTime{}});
     if (phase_ == Phase::stopped) return;
   }
-  const auto* directories = std::get_if<wire::Directories>(&frame.body);
-  const bool asks = directories != nullptr && directories->asks;
+  const bool asks = std::get<wire::Directories>(frame.body).asks;
   if (!membership_.on_directory_handshake(context, peer_message, asks)) {
     // Initial members that lost their disks may have bootstrapped a second cluster while members
     // added later keep running. The two logs would then hold different entries with the same index
@@ -100,7 +100,6 @@ constexpr Overloaded kIgnoredWhileRunning{
     [](const wire::RebuildReply&) {},
     [](const wire::Hello&) {},  // The driver's transport handles Hello and Ping.
     [](const wire::Ping&) {},
-    [](const wire::Introduction&) {},
     [](const wire::Directories&) {},
     [](const wire::OtherHistory&) {},
     [](const wire::Report&) {},
@@ -176,7 +175,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
           }
         } else if constexpr (std::is_same_v<Message, raft::RequestVote> ||
                              std::is_same_v<Message, raft::TransferVote>) {
-          LogClock::send_clock_reading(context, membership_.versions(), from);
+          VoterClocks::send_clock_reading(context, from);
         }
         raft_->on(context.now, from, message, {}, replicator_.raft_output());
         handle_raft_output(context);
@@ -228,7 +227,7 @@ void Parts::on_follower_behind(const Context& context, NodeId from,
   const Installer::NodeStatus node_status{
       .is_merging = compactor_.is_merging(),
       .refuses_entries = disk_.out_of_space(context) || disk_.reserve_quota_exhausted(context),
-      .may_drop_data = options_.repairs && options_.reserves && !stopping_,
+      .may_drop_data = options_.reserves && !stopping_,
       .can_be_rebuilt = repairer_.accepts_snapshot_up_to({notice.held_term, notice.held_index}),
       .reserve_bytes = disk_.disk_space().reserve_bytes};
   if (!installer_.on_follower_behind(context, from, notice, node_status)) return;

@@ -83,9 +83,7 @@ void Parts::on(const Context& context, const PeerDown& input) {
 }
 
 void Parts::on(const Context& context, const ClientRequest& input) {
-  if (input.more_requests_follow && raft_ && batches_proposals(options_)) {
-    replicator_.begin_batching();
-  }
+  if (input.more_requests_follow && raft_) replicator_.begin_batching();
   requests_.on_request(request_dependencies(context), input);
 }
 

@@ -45,7 +45,7 @@ std::size_t Node::proposed_request_count() const {
 std::size_t Node::fetching_read_count() const { return parts_->requests_.fetching_read_count(); }
 
 bool Node::can_compact() const {
-  return raft() != nullptr && parts_->membership_.can_compact(options(), *raft());
+  return raft() != nullptr && parts_->membership_.can_compact(options(), applied_index());
 }
 bool Node::is_compacting() const { return parts_->compactor_.is_active(); }
 bool Node::manual_compaction_pending() const { return parts_->compactor_.is_compacting_manually(); }
@@ -54,10 +54,7 @@ bool Node::is_merging() const { return parts_->compactor_.is_merging(); }
 bool Node::is_installing() const {
   return snapshot_sender().active() || parts_->installer_.is_active();
 }
-const std::string& Node::snapshot_refusal_reason() const {
-  const std::string& received = parts_->installer_.refusal();
-  return received.empty() ? parts_->catch_up_.refusal() : received;
-}
+const std::string& Node::snapshot_refusal_reason() const { return parts_->installer_.refusal(); }
 
 bool Node::is_full() const { return parts_->disk_.is_known_full(); }
 bool Node::is_low_on_space() const { return parts_->disk_.disk_space().is_low; }

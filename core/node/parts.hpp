@@ -130,7 +130,7 @@ class Parts {
             value_restorer_.pauses_writes()};
   }
   [[nodiscard]] bool is_repairing() const {
-    return phase_ == Phase::refusing && repairer_.can_repair(options_, membership_, store_);
+    return phase_ == Phase::refusing && repairer_.can_repair(membership_, store_);
   }
   /// Whether conditions outside Raft allow the node to start an election.
   [[nodiscard]] bool may_start_election(const Context& context) const {

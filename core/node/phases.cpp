@@ -95,12 +95,11 @@ void Parts::update_phase(const Context& context) {
     store_.mark_all_data_suspect(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
     return go_out_of_service(context);
   }
-  if (phase_ == Phase::booting && supports_directory_ids(options_) && !store_.recovered().has_ids) {
+  if (phase_ == Phase::booting && !store_.recovered().has_ids) {
     directories.mark_predates_directory_ids();
   }
   if (phase_ == Phase::booting && !directories.begun()) {
-    const bool has_term = store_.recovered().term != Term{};
-    if (supports_consistency_checks(options_) && has_term) directories.mark_directory_ids_lost();
+    if (store_.recovered().term != Term{}) directories.mark_directory_ids_lost();
     phase_ = Phase::waiting;
     context.emit(AwaitingAdmission{});
     membership_.wait_for_cluster(context);
@@ -195,7 +194,7 @@ void Parts::go_out_of_service(const Context& context) {
 void Parts::discard_directory_id(const Context& context, NodeId told_by) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   context.emit(RollbackDetected{.told_by = told_by});
-  membership_.directories().discard_own_id(directory_id_entropy(options_, random_.next()));
+  membership_.directories().discard_own_id(directory_id_entropy(random_.next()));
   phase_ = Phase::booting;
   reopen_pending_ = true;
   leave_raft(context);
@@ -247,7 +246,7 @@ void Parts::poll_shutdown(const Context& context) {
 /// another apply(), and replaying those entries would then change acknowledged results.
 bool Parts::awaits_final_snapshot(const Context& context) {
   if (context.replica.machine().typed() == nullptr || options_.compacts_on_request ||
-      !membership_.can_compact(options_, *raft_)) {
+      !membership_.can_compact(options_, applier_.applied())) {
     return false;
   }
   if (!std::exchange(takes_final_snapshot_, true)) {

@@ -9,6 +9,9 @@
 namespace snowflk::node {
 namespace {
 
+/// Since this protocol version, each non-command entry resets the state digest.
+constexpr u16 kDigestResetMinVersion = 5;
+
 void activate_version_if_due(const Requests::Dependencies& deps, Requests& requests) {
   if (const u16 version = deps.membership.version_to_activate(deps.context); version != 0) {
     requests.propose_version(deps, version);
@@ -49,7 +52,7 @@ void Parts::poll_components(const Context& context, bool was_running) {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
     }
-    replicator_.clock().make_progress(context, membership_.versions());
+    replicator_.clock().make_progress(context);
     activate_version_if_due(deps, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
@@ -169,7 +172,7 @@ void Parts::apply_committed(const Context& context) {
     // the digest at every non-command entry, such as a version entry or a new leader's no-op.
     const raft::EntryKind kind = raft_->log().entry(entry->index).kind;
     if (kind != raft::EntryKind::command &&
-        membership_.versions().in_use(entry->index) >= wire::CompareRequest::kMinProtocolVersion) {
+        membership_.versions().in_use(entry->index) >= kDigestResetMinVersion) {
       context.replica.restart_digest();
     }
     if (entry->needed_corrupt_value) context.emit(CorruptValueSkipped{.index = entry->index});

@@ -22,9 +22,6 @@ namespace snowflk::raft {
 /// older servers reject the entry as invalid.
 enum class EntryKind : u8 { none = 0, no_op = 1, command = 2, configuration = 3, version = 128 };
 
-/// The protocol version that added membership changes, leadership transfer and leases.
-inline constexpr u16 kWholeRaftSince = 5;
-
 /// The kind of the entry that activates protocol version `version`. REQUIRES: 0 < version < 128.
 constexpr EntryKind entry_kind_of(u16 version) {
   return static_cast<EntryKind>(static_cast<u8>(EntryKind::version) + version);
@@ -199,7 +196,6 @@ struct ReadRoundReply {
 struct TimeoutNow {
   static constexpr std::string_view kName = "timeout_now";
   static constexpr u8 kFrameKind = 15;
-  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   SNOWFLK_FIELDS(TimeoutNow, term);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
@@ -210,7 +206,6 @@ struct TimeoutNow {
 struct TransferVote {
   static constexpr std::string_view kName = "transfer_vote";
   static constexpr u8 kFrameKind = 33;
-  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   LogIndex last_log_index;
   Term last_log_term;
@@ -228,7 +223,6 @@ inline constexpr Duration kLeaseMax = seconds(3600);
 struct LeaseRequest {
   static constexpr std::string_view kName = "lease_request";
   static constexpr u8 kFrameKind = 34;
-  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   Instant sent_at;    // by the leader's clock
   Duration duration;  // above 0, at most an hour
@@ -242,7 +236,6 @@ struct LeaseRequest {
 struct LeaseGrant {
   static constexpr std::string_view kName = "lease_grant";
   static constexpr u8 kFrameKind = 35;
-  static constexpr u16 kMinProtocolVersion = kWholeRaftSince;
   Term term;
   Instant sent_at;  // copied from the request
   Duration duration;

@@ -36,7 +36,6 @@ class BoundedState {
   void save(std::string& out) const;
   [[nodiscard]] u64 saved_bytes() const { return measured_bytes_; }
   [[nodiscard]] machine::LoadResult load(std::string_view saved);
-  void save_in_positional_format(std::string& out) const { state_->save(out); }
   [[nodiscard]] machine::LoadResult load_from_positional_format(std::string_view saved);
 
   [[nodiscard]] bool saves_full_state() const { return saves_full_state_; }

@@ -139,9 +139,6 @@ class TypedMachine final : public machine::Machine {
   [[nodiscard]] machine::LoadResult load(Bytes saved) override {
     return state_.load(as_text(saved));
   }
-  void save_in_positional_format(std::vector<std::byte>& out) const override {
-    append(&VersionedState::save_in_positional_format, out);
-  }
   [[nodiscard]] machine::LoadResult load_from_positional_format(Bytes saved) override {
     return state_.load_from_positional_format(as_text(saved));
   }

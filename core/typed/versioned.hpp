@@ -42,7 +42,6 @@ class VersionedState {
   void save(std::string& out) const;
   [[nodiscard]] u64 saved_bytes() const { return state_.saved_bytes(); }
   [[nodiscard]] machine::LoadResult load(std::string_view saved);
-  void save_in_positional_format(std::string& out) const { state_.save_in_positional_format(out); }
   [[nodiscard]] machine::LoadResult load_from_positional_format(std::string_view saved);
 
   /// See the corresponding methods of AnyMachine. REQUIRES: this binary supports version().

@@ -13,7 +13,6 @@ namespace snowflk::wire {
 struct CompareRequest {
   static constexpr std::string_view kName = "compare";
   static constexpr u8 kFrameKind = 25;
-  static constexpr u16 kMinProtocolVersion = 5;
   LogIndex index{};
   /// The key range whose values are hashed (core/node/audit/state_hash.hpp). The upper 32 bits are
   /// a key hash prefix, and the lowest 6 bits are its length, at most 32.
@@ -25,7 +24,6 @@ struct CompareRequest {
 struct CompareReply {
   static constexpr std::string_view kName = "compare_reply";
   static constexpr u8 kFrameKind = 26;
-  static constexpr u16 kMinProtocolVersion = 5;
   LogIndex index{};  // echoed from the request, as is `slice`
   u64 slice = 0;
   u64 hash = 0;  // 0: the sender could not compute it
@@ -37,7 +35,6 @@ struct CompareReply {
 struct ComparisonResult {
   static constexpr std::string_view kName = "compared";
   static constexpr u8 kFrameKind = 27;
-  static constexpr u16 kMinProtocolVersion = 5;
   LogIndex index{};
   u64 slice = 0;
   Bytes hashes{};         // one u64 per member, in id order; 0 if missing
@@ -55,7 +52,6 @@ struct ComparisonResult {
 struct LastAcknowledged {
   static constexpr std::string_view kName = "acknowledged";
   static constexpr u8 kFrameKind = 28;
-  static constexpr u16 kMinProtocolVersion = 5;
   Term term{};
   LogIndex index{};
   Term entry_term{};

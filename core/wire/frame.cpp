@@ -105,7 +105,7 @@ bool decode_append_entries(Bytes body, AppendEntriesView& result) {
       if (payload_bytes + entry_info.size > result.payloads_.size()) return false;
       const Bytes payload = result.payloads_.subspan(payload_bytes, entry_info.size);
       if (!raft::Configuration::decode(payload)) return false;
-      result.version_ = std::max(result.version_, raft::kWholeRaftSince);
+      result.has_configurations_ = true;
     }
     payload_bytes += entry_info.size;
     result.version_ = std::max(result.version_, raft::version_of(entry_info.kind));

@@ -53,15 +53,17 @@ namespace snowflk::wire {
 inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" in wire byte order
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
 inline constexpr u16 kProtocolVersion = 7;
-inline constexpr u16 kBaseProtocolVersion = 3;  // last protocol version without version negotiation
+/// The version of the previous release, the oldest that a peer may have.
+inline constexpr u16 kPreviousProtocolVersion = kProtocolVersion - 1;
+inline constexpr u16 kBaseProtocolVersion =
+    3;  // the version of a log before its first version entry
 
 /// A message type number. There are no enumerators; use `kFrameKindOf`.
 enum class FrameKind : u8 {};
 /// The kind of frame whose body is a T.
 template <class T>
 inline constexpr FrameKind kFrameKindOf{T::kFrameKind};
-/// The protocol version that introduced message T; 0 if it already existed in
-/// `kBaseProtocolVersion`.
+/// The protocol version that introduced message T; 0 if every peer knows it.
 template <class T>
 inline constexpr u16 kMinVersionOf = [] {
   if constexpr (requires { T::kMinProtocolVersion; }) return u16{T::kMinProtocolVersion};
@@ -133,29 +135,16 @@ struct ForwardReply {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// The members' data directory ids as known to the sender. Used to detect a node that lost its disk
-/// (core/node/membership/member_directories.hpp).
-struct Introduction {
-  static constexpr std::string_view kName = "introduction";
-  static constexpr u8 kFrameKind = 22;
-  static constexpr u16 kMinProtocolVersion = 4;
-  Term term;           // the sender's current term
-  LogIndex as_of;      // index of the last directory replacement
-  bool begun = false;  // the sender knows that bootstrap is complete
-  bool early = false;  // the sender's directory predates directory ids
-  Bytes ids;           // one u64 per member, in id order; 0 if unknown
-  SNOWFLK_FIELDS(Introduction, term, as_of, begun, early, ids);
-  [[nodiscard]] constexpr bool is_possible() const {
-    return !ids.empty() && ids.size() % sizeof(u64) == 0;
-  }
-};
+/// The previous release sends an older form of `directories` too, with this type number. Receivers
+/// drop it, and no new message may use the number.
+inline constexpr u32 kRetiredHandshakeKind = 22;
 
-/// Supersedes `introduction` from protocol version 5. It is the first frame that the core sends on
-/// a connection; votes and acknowledgements are ignored until it has arrived.
+/// The members' data directory ids as known to the sender, which expose a node that lost its disk
+/// (core/node/membership/member_directories.hpp). It is the first frame that the core sends on a
+/// connection; votes and acknowledgements are ignored until it has arrived.
 struct Directories {
   static constexpr std::string_view kName = "directories";
   static constexpr u8 kFrameKind = 30;
-  static constexpr u16 kMinProtocolVersion = 5;
   Term term{};
   LogIndex as_of{};     // index of the last membership change or directory replacement
   Term as_of_term{};    // term of that entry; 0 if the membership has never changed
@@ -176,7 +165,6 @@ struct Directories {
 struct Report {
   static constexpr std::string_view kName = "report";
   static constexpr u8 kFrameKind = 36;
-  static constexpr u16 kMinProtocolVersion = 5;
   static constexpr std::size_t kTextBytesMax = 8192;
   bool asks = false;  // requests the receiver's report
   Bytes text{};       // at most 8192 bytes
@@ -189,7 +177,6 @@ struct Report {
 struct ReplicatedTypeInfo {
   static constexpr std::string_view kName = "replicates";
   static constexpr u8 kFrameKind = 23;
-  static constexpr u16 kMinProtocolVersion = 4;
   Bytes type;  // the type's name and commands, one per line, in the directory's active version
   SNOWFLK_FIELDS(ReplicatedTypeInfo, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
@@ -200,7 +187,6 @@ struct ReplicatedTypeInfo {
 struct TypeVersion {
   static constexpr std::string_view kName = "type_version";
   static constexpr u8 kFrameKind = 37;
-  static constexpr u16 kMinProtocolVersion = 5;
   u32 newest = 0;
   u64 mark = 0;       // a hash of that version's commands and fields
   bool asks = false;  // requests the receiver's version
@@ -209,13 +195,12 @@ struct TypeVersion {
 };
 
 /// The sender's wall-clock time (core/node/replication/log_clock.hpp). A voter sends it before its
-/// vote. A leader requests it if either side does not support `clock_probe`.
+/// vote.
 struct ClockReading {
   static constexpr std::string_view kName = "clock_reading";
   static constexpr u8 kFrameKind = 38;
-  static constexpr u16 kMinProtocolVersion = 5;
   WallTime wall{};
-  bool asks = false;  // requests the receiver's time
+  bool asks = false;  // always false
   SNOWFLK_FIELDS(ClockReading, wall, asks);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
@@ -225,7 +210,6 @@ struct ClockReading {
 struct ClockProbe {
   static constexpr std::string_view kName = "clock_probe";
   static constexpr u8 kFrameKind = 39;
-  static constexpr u16 kMinProtocolVersion = 6;
   Term term{};
   Instant asked{};  // request time on the leader's monotonic clock
   WallTime wall{};
@@ -239,7 +223,6 @@ struct ClockProbe {
 struct InstallSnapshot {
   static constexpr std::string_view kName = "install_snapshot";
   static constexpr u8 kFrameKind = 13;
-  static constexpr u16 kMinProtocolVersion = 4;
   Term term;                     // the leader's term
   LogIndex last_included_index;  // "the snapshot replaces all entries up through this index"
   Term last_included_term;
@@ -257,7 +240,6 @@ struct InstallSnapshot {
 struct InstallState {
   static constexpr std::string_view kName = "install_state";
   static constexpr u8 kFrameKind = 29;
-  static constexpr u16 kMinProtocolVersion = 5;
   InstallSnapshot part;
   u64 offset = 0;  // offset of this fragment in the state
   u64 hash = 0;    // hash of the whole state
@@ -269,7 +251,6 @@ struct InstallState {
 struct InstallSnapshotReply {
   static constexpr std::string_view kName = "install_snapshot_reply";
   static constexpr u8 kFrameKind = 14;
-  static constexpr u16 kMinProtocolVersion = 4;
   Term term;
   LogIndex last_included_index;
   u64 next_part = 0;       // the chunk that the follower expects next
@@ -282,11 +263,11 @@ struct InstallSnapshotReply {
 
 /// All peer messages that are not in `raft::Message`.
 using Message =
-    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, ReplicatedTypeInfo,
-                 InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply,
-                 DiskSpaceStatus, CompareRequest, CompareReply, ComparisonResult, LastAcknowledged,
-                 InstallState, FollowerBehind, NoDiskSpace, Directories, Report, TypeVersion,
-                 ClockReading, ClockProbe, ValueRequest, ValueReply, OtherHistory>;
+    std::variant<Forward, ForwardReply, Hello, Ping, ReplicatedTypeInfo, InstallSnapshot,
+                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, DiskSpaceStatus,
+                 CompareRequest, CompareReply, ComparisonResult, LastAcknowledged, InstallState,
+                 FollowerBehind, NoDiskSpace, Directories, Report, TypeVersion, ClockReading,
+                 ClockProbe, ValueRequest, ValueReply, OtherHistory>;
 
 /// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {
@@ -320,6 +301,7 @@ class AppendEntriesView {
   /// The minimum protocol version needed to accept these entries (`raft::version_of`); 0 if every
   /// version accepts them.
   [[nodiscard]] u16 version() const { return version_; }
+  [[nodiscard]] bool has_configurations() const { return has_configurations_; }
   /// All payloads, one after another, in the order of the entries.
   [[nodiscard]] Bytes payloads() const { return payloads_; }
 
@@ -346,6 +328,7 @@ class AppendEntriesView {
   Bytes rows_;
   Bytes payloads_;
   u16 version_ = 0;
+  bool has_configurations_ = false;
 };
 
 namespace detail {

@@ -15,7 +15,6 @@ namespace snowflk::wire {
 struct Repair {
   static constexpr std::string_view kName = "repair";
   static constexpr u8 kFrameKind = 16;
-  static constexpr u16 kMinProtocolVersion = 4;
   LogIndex index;  // the requested entry; 0 requests the value of `key`
   Bytes key;
   SNOWFLK_FIELDS(Repair, index, key);
@@ -25,7 +24,6 @@ struct Repair {
 struct RepairReply {
   static constexpr std::string_view kName = "repair_reply";
   static constexpr u8 kFrameKind = 17;
-  static constexpr u16 kMinProtocolVersion = 4;
   LogIndex index{};    // echoed from the request
   bool found = false;  // the sender has an intact copy
   Term entry_term{};   // this and the next two fields are 0 if `data` is a value
@@ -69,7 +67,6 @@ struct ValueReply {
 struct Rebuild {
   static constexpr std::string_view kName = "rebuild";
   static constexpr u8 kFrameKind = 18;
-  static constexpr u16 kMinProtocolVersion = 4;
   u64 token = 0;    // random id of this repair
   Term last_term;   // last term in which the sender may have acknowledged entries
   u64 members = 0;  // as in `hello`; the sender cannot check it against a corrupt manifest
@@ -81,7 +78,6 @@ struct Rebuild {
 struct RebuildReply {
   static constexpr std::string_view kName = "rebuild_reply";
   static constexpr u8 kFrameKind = 19;
-  static constexpr u16 kMinProtocolVersion = 4;
   u64 token = 0;
   Term last_log_term;
   LogIndex last_log_index;
@@ -95,7 +91,6 @@ struct RebuildReply {
 struct DiskSpaceStatus {
   static constexpr std::string_view kName = "room";
   static constexpr u8 kFrameKind = 24;
-  static constexpr u16 kMinProtocolVersion = 4;
   bool full = false;
   SNOWFLK_FIELDS(DiskSpaceStatus, full);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
@@ -106,7 +101,6 @@ struct DiskSpaceStatus {
 struct FollowerBehind {
   static constexpr std::string_view kName = "behind";
   static constexpr u8 kFrameKind = 31;
-  static constexpr u16 kMinProtocolVersion = 5;
   /// A committed entry stored by a responsive majority that has free space and excludes this
   /// follower; 0 if there is no such majority.
   LogIndex held_index;
@@ -122,7 +116,6 @@ struct FollowerBehind {
 struct NoDiskSpace {
   static constexpr std::string_view kName = "no_room";
   static constexpr u8 kFrameKind = 32;
-  static constexpr u16 kMinProtocolVersion = 5;
   bool for_snapshot = false;  // the snapshot being received did not fit either
   SNOWFLK_FIELDS(NoDiskSpace, for_snapshot);
   [[nodiscard]] static constexpr bool is_possible() { return true; }

@@ -22,7 +22,7 @@ node::Options replay_options(bitcask::Identity identity, const machine::Type& ty
   options.batch_bytes_max = options.segment_bytes / 4;
   options.scrub_interval = Duration{0};
   options.compacts_on_request = true;  // Merges would copy the data a second time.
-  options.reserves = options.copies_hints = false;
+  options.reserves = false;
   return options;
 }
 

@@ -15,17 +15,13 @@ constexpr Duration kCallTimeout = seconds(10);
 constexpr Duration kReportTimeout = milliseconds(500);
 constexpr std::size_t kKnownAddressesMax = 64;
 
-bool can_send_status_report(const StatusReport& node) {
-  return node.number("connected") != 0 && node.number("minor") >= wire::Report::kMinProtocolVersion;
-}
-
-/// Discards reports older than `age`. Returns true if every node that can report has a fresh one.
+/// Discards reports older than `age`. Returns true if every connected node has a fresh one.
 bool drop_stale_reports(std::vector<StatusReport>& nodes, Duration age) {
   bool all_reports_fresh = true;
   for (StatusReport& node : nodes) {
     const bool is_stale = node.number("age_us") > static_cast<u64>(age.value / 1000);
     if (is_stale) node = StatusReport{node.lines().substr(0, node.lines().find("\nage_us:"))};
-    if (can_send_status_report(node) && node.text("state").empty()) all_reports_fresh = false;
+    if (node.number("connected") != 0 && node.text("state").empty()) all_reports_fresh = false;
   }
   return all_reports_fresh;
 }

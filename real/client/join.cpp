@@ -105,7 +105,7 @@ Result<void> assign_node_id(Config& config, const ClusterView& view, AdminClient
         "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
         text_of(own), member.id.value));
   }
-  if (newest_report.number("uses") < raft::kWholeRaftSince) {
+  if (newest_report.number("uses") < machine::kNodeCommandsMinVersion) {
     return fail("the cluster accepts new nodes only when all members are upgraded");
   }
   const NodeId highest = newest_report.id("highest");

@@ -44,7 +44,7 @@ PlanStep send_step(PlanStep step, AdminClient& admin_client) {
 PlanStep plan_step(const Result<ClusterView>& view, AdminClient& admin_client, const Planner& plan,
                    u64 accepted_step_count) {
   const u64 protocol_version = view ? view->most_up_to_date().number("uses") : 0;
-  if (protocol_version != 0 && protocol_version < raft::kWholeRaftSince) {
+  if (protocol_version != 0 && protocol_version < machine::kNodeCommandsMinVersion) {
     return {StepKind::tentative_refusal,
             "not all members support this command: upgrade them first"};
   }

@@ -55,7 +55,7 @@ bool WritePath::try_to_buffer(const WriteBuffer::Change& change) {
   if (!store.can_append(buffer_.bytes() + change_command_.size())) return false;
   if (buffer_.empty()) {
     // Earlier releases would ignore the file. They refuse a directory in the newest format.
-    if (store.format() != store.newest_format()) return false;
+    if (store.format() != bitcask::kMetaFormat) return false;
     buffer_.reserve();
     pending_.restart(pending_header_for(node, last_command_index_), pending_file_bytes(node));
   }

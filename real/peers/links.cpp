@@ -22,7 +22,7 @@ Links::Links(const Config& config, const Secrets& secrets, Poller& poller,
       sender_{.cluster = config.options.cluster, .self = config.options.self},
       port_(std::move(port)),
       resolver_(std::move(resolver)) {
-  update(config.peers, DialPolicy::lower_ids, Instant{0});
+  update(config.peers, true, Instant{0});
   port_.set_open(false);
 }
 
@@ -34,11 +34,6 @@ Result<std::unique_ptr<Links>> Links::start(const Config& config, const Secrets&
   if (!resolver) return std::unexpected{resolver.error()};
   return std::unique_ptr<Links>{
       new Links{config, secrets, poller, input_sink, std::move(*port), std::move(*resolver)}};
-}
-
-void Links::open() {
-  is_open_ = true;
-  port_.set_open(true);
 }
 
 void Links::cut_off(bool isolated) {

@@ -39,9 +39,6 @@ namespace snowflk::real {
 /// bootstraps again, it must hear from the other members before it serves any client.
 inline constexpr Duration kSoleInitialMemberRedialInterval = milliseconds(100);
 
-/// Which of the listed peers a node dials.
-enum class DialPolicy : u8 { lower_ids, all, none };
-
 class Links {
  public:
   /// Binds the peer port. No peer is accepted or dialled until open(). All arguments must outlive
@@ -53,8 +50,8 @@ class Links {
   /// Sets the version of the user-defined type that later handshakes announce.
   void set_type_version(u32 version) { type_version_ = version; }
   /// Replaces the peer list. Existing links stay open, so that a removed member can learn of its
-  /// removal.
-  void update(std::span<const Member> listed, DialPolicy dial_policy, Instant now);
+  /// removal. Without `dials`, the node only accepts connections.
+  void update(std::span<const Member> listed, bool dials, Instant now);
   /// Call after reloading certificates. Closes links whose CA is no longer trusted.
   void on_secrets_reloaded();
   /// Starts or ends a simulated partition that isolates this node from all peers.
@@ -146,10 +143,6 @@ class Links {
   Peer* find_peer(NodeId id);
   Peer& find_or_add(NodeId id);
   void drop_unlisted_peers();
-  [[nodiscard]] bool should_dial(const Peer& peer) const {
-    return dial_policy_ == DialPolicy::all ||
-           (dial_policy_ == DialPolicy::lower_ids && peer.id < self_);
-  }
   [[nodiscard]] u64 count_unlisted_peers() const;
   [[nodiscard]] std::string_view rejection_reason(const Link& link, NodeId from) const;
 
@@ -198,7 +191,7 @@ class Links {
   RateLimitedLog rate_limited_log_;
   u64 last_link_number_ = 0;
   u64 dropped_epoch_max_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
-  DialPolicy dial_policy_ = DialPolicy::lower_ids;
+  bool dials_ = true;
   std::function<StatusReport()> report_provider_;
   std::vector<Peer> peers_;  // sorted by id
   std::map<u64, Link> links_;

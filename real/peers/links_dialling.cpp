@@ -4,6 +4,7 @@
 
 #include "real/access/exposure.hpp"
 #include "real/net/listen_addresses.hpp"
+#include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/peers/links.hpp"
 
@@ -35,17 +36,25 @@ Links::Peer& Links::find_or_add(NodeId id) {
   return *peers_.insert(at, {.id = id, .last_link_epoch = dropped_epoch_max_});
 }
 
-void Links::update(std::span<const Member> listed, DialPolicy dial_policy, Instant now) {
-  const bool was_dialling_all = std::exchange(dial_policy_, dial_policy) == DialPolicy::all;
+void Links::open() {
+  is_open_ = true;
+  port_.set_open(true);
+  for (Peer& peer : peers_) {
+    if (peer.id > self_) peer.next_dial_at = monotonic_now() + kLowerIdDialDelay;
+  }
+}
+
+void Links::update(std::span<const Member> listed, bool dials, Instant now) {
+  dials_ = dials;
   for (Peer& peer : peers_) peer.listed = false;
   for (const Member& member : listed) {
     if (member.id == self_) continue;
     Peer& peer = find_or_add(member.id);
     peer.listed = true;
-    if (peer.address == member.address && (was_dialling_all || peer.id < self_)) continue;
+    if (peer.address == member.address) continue;
     peer.address = member.address;
     peer.backoff = Duration{0};
-    peer.next_dial_at = peer.id > self_ && should_dial(peer) ? now + kLowerIdDialDelay : now;
+    peer.next_dial_at = peer.id > self_ ? now + kLowerIdDialDelay : now;
   }
   drop_unlisted_peers();
 }
@@ -74,8 +83,7 @@ std::vector<NodeId> Links::connected() const {
 // ---- Dialling ---------------------------------------------------------------------------------
 
 void Links::schedule_redial(Peer& peer, Instant now) const {
-  const Duration min_backoff =
-      peer.id > self_ && should_dial(peer) ? kLowerIdDialDelay : kBackoffMin;
+  const Duration min_backoff = peer.id > self_ ? kLowerIdDialDelay : kBackoffMin;
   peer.backoff = std::clamp(peer.backoff * 2, min_backoff, kBackoffMax);
   if (config_.options.voters == std::vector{peer.id}) {
     peer.backoff = kSoleInitialMemberRedialInterval;
@@ -87,7 +95,7 @@ void Links::schedule_redial(Peer& peer, Instant now) const {
 /// machine.
 bool Links::should_resolve_address(const Peer& peer) const {
   if (!peer.listed || !peer.address.is_set() || peer.link != 0 || peer.outgoing != 0) return false;
-  return should_dial(peer) || !loopback_name_.empty();
+  return dials_ || !loopback_name_.empty();
 }
 
 /// Resolves the host name before every dial, because its DNS record may change or appear later.
@@ -109,7 +117,7 @@ void Links::on_resolved(Instant now) {
     const Endpoint& endpoint = (*host.endpoints)[peer.dial_attempts % host.endpoints->size()];
     if (!loopback_name_.empty() && !endpoint.is_loopback()) {
       refusal_ = loopback_name_error(loopback_name_, peer.id, endpoint);
-    } else if (should_dial(peer) && should_resolve_address(peer)) {
+    } else if (dials_ && should_resolve_address(peer)) {
       dial(peer, endpoint, now);
     }
   }

@@ -69,6 +69,7 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   if (header->from != link.peer) {
     return end(link, "the peer sent a frame with the id of another node");
   }
+  if (header->kind == wire::kRetiredHandshakeKind) return;
   if (kind == wire::kFrameKindOf<wire::Ping>) return on_ping(link, frame);
   if (kind == wire::kFrameKindOf<wire::Report>) return on_report(link, frame);
   if (!link.held_frames) {
@@ -125,9 +126,7 @@ void Links::on_report(Link& link, Bytes bytes) {
 
 void Links::request_report(NodeId peer) {
   Link* link = find_link(peer);
-  if (link == nullptr || link->report_pending || link->minor < wire::Report::kMinProtocolVersion) {
-    return;
-  }
+  if (link == nullptr || link->report_pending) return;
   link->report_pending = true;
   wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
 }

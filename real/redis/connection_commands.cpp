@@ -236,7 +236,7 @@ void execute_bgrewriteaof(Call& call) {
     return reply_with_error(call,
                             "ERR this node cannot merge while it is " + std::string{node.phase});
   }
-  if (node.version < wire::kMinVersionOf<wire::InstallSnapshot>) {
+  if (node.version < machine::kFullStateMinVersion) {
     return reply_with_error(call, "ERR nodes merge only after all members are upgraded");
   }
   call.merge_requested = true;

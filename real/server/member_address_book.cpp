@@ -5,18 +5,9 @@
 #include <utility>
 
 #include "core/node/membership/member_directories.hpp"
-#include "core/node/membership/versions.hpp"
 
 namespace snowflk::real {
 namespace {
-
-/// Releases without membership changes accept connections only from higher node ids.
-DialPolicy dial_policy_of(const node::Node& node) {
-  if (node.directories().is_removed()) return DialPolicy::none;
-  const bool supports_membership_changes =
-      node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
-  return supports_membership_changes ? DialPolicy::all : DialPolicy::lower_ids;
-}
 
 /// Fills in the addresses that `member` lacks.
 void fill_missing_addresses(Member& member, std::span<const Member> source) {
@@ -29,14 +20,14 @@ void fill_missing_addresses(Member& member, std::span<const Member> source) {
 }  // namespace
 
 bool MemberAddressBook::update(const node::Node& node) {
-  const DialPolicy dial_policy = dial_policy_of(node);
+  const bool dials = !node.directories().is_removed();
   if (!std::exchange(discovered_members_changed_, false) && node.phase() == phase_ &&
-      dial_policy == dial_policy_ && node.members() == configuration_ &&
+      dials == dials_ && node.members() == configuration_ &&
       node.directories().table() == directory_table_) {
     return false;
   }
   phase_ = node.phase();
-  dial_policy_ = dial_policy;
+  dials_ = dials;
   configuration_ = node.members();
   directory_table_ = node.directories().table();
   std::vector<NodeId> ids = current_member_ids(node);

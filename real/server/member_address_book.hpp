@@ -31,7 +31,7 @@ class MemberAddressBook {
   [[nodiscard]] std::span<const Member> members() const { return members_; }
   /// members(), plus those whose removal is not known to be committed.
   [[nodiscard]] std::span<const Member> listed() const { return peer_list_; }
-  [[nodiscard]] DialPolicy dial_policy() const { return dial_policy_; }
+  [[nodiscard]] bool dials() const { return dials_; }
 
  private:
   [[nodiscard]] std::vector<NodeId> current_member_ids(const node::Node& node) const;
@@ -44,7 +44,7 @@ class MemberAddressBook {
   raft::Configuration configuration_;
   node::DirectoryTable directory_table_;
   node::Phase phase_ = node::Phase::stopped;
-  DialPolicy dial_policy_ = DialPolicy::lower_ids;
+  bool dials_ = true;  // false once the node has been removed
   std::vector<Member> members_;
   std::vector<Member> peer_list_;
 };

@@ -66,12 +66,6 @@ std::string waiting_phase_warning(const node::Node& node) {
   std::string warning = "bootstrap needs all members to exchange directory ids: waiting for " +
                         node::text_of(missing);
   if (directories.as_of() != LogIndex{}) warning += ". All must be restored from the same backup";
-  for (const NodeId member : missing) {
-    const u16 version = node.versions().of(member);
-    if (version == 0 || version >= node.options().version) continue;
-    return warning + ". Member " + std::to_string(member.value) +
-           " runs an older version, which cannot bootstrap a cluster with this node";
-  }
   return warning;
 }
 

@@ -261,7 +261,7 @@ void Server::dispatch(const PollEvent& ready) {
 /// deferred to the next iteration, which serves peers and timers first.
 void Server::finish_iteration() {
   if (address_book_.update(node_)) {
-    links_->update(address_book_.listed(), address_book_.dial_policy(), now_.monotonic);
+    links_->update(address_book_.listed(), address_book_.dials(), now_.monotonic);
   }
   const bool is_serving =
       node_.raft() != nullptr && !node_.is_refused() && !node_.directories().is_removed();

@@ -2,7 +2,7 @@
 //
 // To add a class, add an option with its field and an enumerator with its FaultClassSpec here, and
 // a FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
-// read these lists. Only a new generator version may enable the new class (sim/swarm/table.cpp).
+// read these lists. A step in sim/swarm/table.cpp enables it in generated worlds.
 #pragma once
 
 #include <array>
@@ -31,14 +31,14 @@ struct FaultOptions {
   Duration cut_mean = milliseconds(800);
   Duration reset_every;
   Duration clock_jump_every;
-  Duration clock_leap;  // since generator version 12
+  Duration clock_leap;
   Duration stall_every;
   Duration stall_mean = milliseconds(400);
   Duration disk_full_every;
   Duration disk_full_mean = milliseconds(1500);
   Duration bit_rot_every;
   u32 corruptible_nodes_max = 0;
-  // Since generator version 2. Disk corruption is confined to the `corruptible_nodes_max` eligible
+  // Disk corruption is confined to the `corruptible_nodes_max` eligible
   // nodes. These disk faults, except wipes, are undone when faults are healed.
   Duration partial_partition_every;
   Duration swizzle_every;
@@ -50,24 +50,19 @@ struct FaultOptions {
   Duration misdirected_write_every;
   Duration lost_file_every;
   Duration wipe_every;
-  // Since version 4.
   Duration forced_leader_change_every;
   Duration crash_loop_every;
   Duration crash_loop_uptime_mean = milliseconds(200);
   Duration lost_vote_every;
-  // Since version 5.
   u32 permanent_faults_max = 0;
   u32 bad_sector_meta_ppm = 0;
   u32 lost_vote_unreadable_ppm = 0;
   Duration upgrade_every;
-  u32 upgrade_ahead_max = 1;
-  // Since version 7.
   Duration message_type_loss_every;
-  // Since version 8.
   u32 stale_last_ppm = 0;
   bool stale_once = false;
   bool bit_rot_skips_metadata = false;
-  bool waits_for_bootstrap = false;  // since version 10
+  bool waits_for_bootstrap = false;
   u32 wrong_bootstrap_ppm = 0;
   Duration stop_every;
   bool stop_one_by_one = false;
@@ -78,19 +73,16 @@ struct FaultOptions {
   u32 lost_ids_ppm = 0;
   u32 permanent_stall_ppm = 0;
   Duration operator_error_every;
-  // Since version 9. Confined to the `corruptible_nodes_max` nodes that are eligible for corruption
+  // Confined to the `corruptible_nodes_max` nodes that are eligible for corruption
   // (sim/systems/full/faults/tampering.hpp).
   Duration roll_back_every;
   Duration diverge_every;
-  // Since version 10.
   Duration lane_stall_every;
   Duration io_error_every;
   Duration command_every;
   Duration targeted_fault_every;
-  // Since version 11.
   Duration membership_change_every;
   Duration transfer_every;
-  // Since version 14.
   Duration damaged_range_every;
   // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields() {
@@ -127,11 +119,11 @@ struct FaultOptions {
         Field{"disk_full_every_ns", &FaultOptions::disk_full_every,
               "Mean time between out-of-space periods of each disk"},
         Field{"disk_full_mean_ns", &FaultOptions::disk_full_mean, "How long a disk stays full"},
-        Field{"rot_every_ns", &FaultOptions::bit_rot_every,
+        Field{"bit_flip_every_ns", &FaultOptions::bit_rot_every,
               "Mean time between bit flips in durable data (bit rot)"},
-        Field{"rot_nodes_max", &FaultOptions::corruptible_nodes_max,
+        Field{"corruptible_nodes_max", &FaultOptions::corruptible_nodes_max,
               "Maximum number of nodes whose disks may be corrupted or lose data"},
-        Field{"shape_every_ns", &FaultOptions::partial_partition_every,
+        Field{"partial_partition_every_ns", &FaultOptions::partial_partition_every,
               "Mean time between partial partitions: two halves bridged by one node, a ring, or a "
               "node that reaches only one peer"},
         Field{"swizzle_every_ns", &FaultOptions::swizzle_every,
@@ -156,17 +148,17 @@ struct FaultOptions {
               "Mean time between power failures that lose a durable file"},
         Field{"wipe_every_ns", &FaultOptions::wipe_every,
               "Mean time between losses of a node's entire data directory"},
-        Field{"coup_every_ns", &FaultOptions::forced_leader_change_every,
+        Field{"leader_change_every_ns", &FaultOptions::forced_leader_change_every,
               "Mean time between forced leader changes: the leader is partitioned away, and once "
               "it has rejoined, so is its successor"},
-        Field{"relapse_every_ns", &FaultOptions::crash_loop_every,
+        Field{"crash_loop_every_ns", &FaultOptions::crash_loop_every,
               "Mean time between crash loops: a node crashes, restarts at once, and crashes again"},
-        Field{"relapse_mean_ns", &FaultOptions::crash_loop_uptime_mean,
+        Field{"crash_loop_uptime_mean_ns", &FaultOptions::crash_loop_uptime_mean,
               "Mean uptime between the crashes of a crash loop"},
         Field{"lost_vote_every_ns", &FaultOptions::lost_vote_every,
               "Mean time between power failures that destroy both on-disk copies of a vote just "
               "cast"},
-        Field{"left_out_max", &FaultOptions::permanent_faults_max,
+        Field{"permanent_faults_max", &FaultOptions::permanent_faults_max,
               "Maximum number of nodes that stay faulty after all other faults are healed"},
         Field{"bad_sector_meta_ppm", &FaultOptions::bad_sector_meta_ppm,
               "Share of bad sectors that are placed in a node's metadata files"},
@@ -174,11 +166,9 @@ struct FaultOptions {
               "Share of lost-vote faults that make the vote's sectors unreadable until faults are "
               "healed; the rest are silently corrupted"},
         Field{"upgrade_every_ns", &FaultOptions::upgrade_every,
-              "Mean time between upgrades or downgrades: a node restarts in another version"},
-        Field{"upgrade_ahead_max", &FaultOptions::upgrade_ahead_max,
-              "How many releases a node may be ahead of node.release; with 2, some nodes cannot "
-              "talk to each other"},
-        Field{"kind_loss_every_ns", &FaultOptions::message_type_loss_every,
+              "Mean time between upgrades or downgrades: a node restarts in the other "
+              "protocol version. Some nodes must start in the previous one; see `versions`"},
+        Field{"message_type_loss_every_ns", &FaultOptions::message_type_loss_every,
               "Mean time between periods in which links drop all messages of one type, such as "
               "RequestVote"},
         Field{"stale_last_ppm", &FaultOptions::stale_last_ppm,
@@ -187,10 +177,10 @@ struct FaultOptions {
         Field{"stale_once", &FaultOptions::stale_once,
               "Make every stale-read fault transient (one read only). If false, half of them "
               "persist"},
-        Field{"rot_spares_metadata", &FaultOptions::bit_rot_skips_metadata,
+        Field{"bit_flips_skip_metadata", &FaultOptions::bit_rot_skips_metadata,
               "Do not flip bits in the files that store votes and directory ids, which peers "
               "cannot repair"},
-        Field{"wrong_start_ppm", &FaultOptions::wrong_bootstrap_ppm,
+        Field{"wrong_bootstrap_ppm", &FaultOptions::wrong_bootstrap_ppm,
               "Share of the wiped nodes that are started with --bootstrap, as if they were new"},
         Field{"stop_every_ns", &FaultOptions::stop_every,
               "Mean time between graceful restarts of each node"},
@@ -200,17 +190,17 @@ struct FaultOptions {
               "Share of restarts that are first attempted with a wrong member list"},
         Field{"recent_pages_ppm", &FaultOptions::recent_pages_ppm,
               "Share of the stale and misdirected reads that hit one of the last pages of the log"},
-        Field{"relapse_power_ppm", &FaultOptions::crash_loop_power_loss_ppm,
+        Field{"crash_loop_power_loss_ppm", &FaultOptions::crash_loop_power_loss_ppm,
               "Share of the crashes in a crash loop that are power failures; 0: all crashes of one "
               "loop are of the same kind"},
         Field{"lost_vote_file_ppm", &FaultOptions::lost_vote_file_ppm,
               "Share of lost-vote faults that delete one of the two metadata files entirely"},
         Field{"lost_ids_ppm", &FaultOptions::lost_ids_ppm,
               "Share of file losses that hit a file with the members' directory ids"},
-        Field{"left_out_stalled_ppm", &FaultOptions::permanent_stall_ppm,
+        Field{"permanent_stall_ppm", &FaultOptions::permanent_stall_ppm,
               "Share of permanently faulty nodes that get a stalled disk; the rest get a random "
               "fault"},
-        Field{"mistake_every_ns", &FaultOptions::operator_error_every,
+        Field{"operator_error_every_ns", &FaultOptions::operator_error_every,
               "Mean time between operator errors that request the replacement of a healthy member"},
         Field{"roll_back_every_ns", &FaultOptions::roll_back_every,
               "Mean time between the steps of a rollback: an operator copies a follower's data "
@@ -226,13 +216,13 @@ struct FaultOptions {
               "several reads of one location fail"},
         Field{"command_every_ns", &FaultOptions::command_every,
               "Mean time between random admin commands"},
-        Field{"aimed_every_ns", &FaultOptions::targeted_fault_every,
+        Field{"targeted_fault_every_ns", &FaultOptions::targeted_fault_every,
               "Mean time between arming targeted faults of any class. An armed fault fires at a "
               "rare node event, so an idle cluster gets few"},
-        Field{"spares_new_cluster", &FaultOptions::waits_for_bootstrap,
+        Field{"waits_for_bootstrap", &FaultOptions::waits_for_bootstrap,
               "Inject no disk corruption or permanent fault until the cluster has bootstrapped and "
               "activated its protocol version, which needs all nodes"},
-        Field{"change_every_ns", &FaultOptions::membership_change_every,
+        Field{"membership_change_every_ns", &FaultOptions::membership_change_every,
               "Mean time between membership changes (add, promote or remove)"},
         Field{"transfer_every_ns", &FaultOptions::transfer_every,
               "Mean time between leadership transfers"},

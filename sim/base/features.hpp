@@ -24,28 +24,19 @@ inline bool changes(O world) { return members_may_change(world); }
 inline bool transfers(O world) { return is_enabled(world.faults.transfer_every); }
 inline bool graceful_stops(O world) { return is_enabled(world.faults.stop_every); }
 inline bool upgrades(O world) { return is_enabled(world.faults.upgrade_every); }
-inline bool no_directory_ids(O world) {
-  return i64{world.node.minor} + first_version(world) < kOldestProtocolVersion;
-}
-inline bool snapshots(O world) { return world.node.compacts; }
 inline bool damage(O world) {
   return world.faults.corruptible_nodes_max != 0 && is_enabled(world.faults.bit_rot_every);
 }
 inline bool divergence(O world) { return is_enabled(world.faults.diverge_every); }
-inline bool repairs(O world) { return world.node.repairs; }
-inline bool in_place_repairs(O world) { return repairs(world) && damage(world); }
-inline bool rebuilds(O world) { return in_place_repairs(world) && snapshots(world); }
 inline bool weak_disks(O world) { return world.disk.weak_capacity_bytes != 0; }
 inline bool small_disks(O world) { return world.disk.capacity_bytes != 0 || weak_disks(world); }
 inline bool full_disks(O world) {
   return small_disks(world) || is_enabled(world.faults.disk_full_every);
 }
-inline bool agreed_time(O world) { return world.node.agrees_on_time; }
 inline bool key_expiry(O world) { return world.workload.keyspace_ppm != 0; }
 inline bool connections(O world) { return world.node.runs_connection_probe; }
 inline bool sessions(O world) { return world.workload.session_ppm != 0; }
 inline bool pipelines(O world) { return world.workload.pipeline > 1; }
-inline bool log_end_records(O world) { return world.node.records_log_end; }
 inline bool crash_probes(O world) { return world.node.crash_probe_budget_ppm != 0; }
 
 }  // namespace snowflk::sim::with

@@ -4,7 +4,6 @@
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
-#include "sim/base/versions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -49,12 +48,20 @@ void forge_unsolicited_reply(const Raft& raft, wire::Sender sender, std::vector<
   wire::encode(sender, raft::Message{reply}, frame);
 }
 
+/// The type number shares its low byte with that of Ping, to catch decoders that check only that.
+void forge_unknown_type(wire::Sender sender, std::vector<std::byte>& frame) {
+  wire::encode(sender, wire::Ping{}, frame);
+  trace::store(frame.data() + kKindOffset, u32{1U << 8 | wire::Ping::kFrameKind});
+  trace::store(frame.data() + wire::kFrameCrcOffset, expected_checksum(frame));
+}
+
 }  // namespace
 
 std::optional<raft::Contradiction> expected_rejection(ForgedMessage kind) {
   switch (kind) {
     case ForgedMessage::none:
-    case ForgedMessage::distant_version: return std::nullopt;
+    case ForgedMessage::distant_version:
+    case ForgedMessage::unknown_type: return std::nullopt;
     case ForgedMessage::second_leader_of_a_term:
       return raft::Contradiction::second_leader_of_a_term;
     case ForgedMessage::lacks_a_committed_entry:
@@ -72,11 +79,8 @@ bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
   if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
   // The receiver will reject a frame with an outdated protocol version before Raft sees it.
   if (wire::frame_protocol_version(original_frame) < receiver.versions().needed()) return false;
-  const bool awaits_handshake =
-      receiver.options().always_sends_handshake &&
-      receiver.directories().announced_id_of(from) == 0 &&
-      std::min(wire::frame_protocol_version(original_frame).value_or(0),
-               receiver.options().version) >= wire::Directories::kMinProtocolVersion;
+  const bool awaits_handshake = receiver.options().always_sends_handshake &&
+                                receiver.directories().announced_id_of(from) == 0;
   // The receiver ignores Raft messages until the handshake completes.
   if (awaits_handshake && expected_rejection(kind)) return false;
   // A node that is out of space ignores new entries, so it would not detect the conflict.
@@ -91,8 +95,6 @@ bool forge_message(ForgedMessage kind, const Raft* raft, u16 receiver_version, N
   frame.clear();
   const auto minor = wire::frame_protocol_version(original_frame);
   if (raft == nullptr || !minor) return false;
-  // An incompatible frame would be rejected whatever its contents.
-  if (!versions_compatible(*minor, receiver_version)) return false;
   wire::Sender sender{.cluster = peek_cluster(original_frame), .self = from, .minor = *minor};
   raft::RequestVote request;
   request.term = raft->hard_state().current_term.next();
@@ -105,9 +107,11 @@ bool forge_message(ForgedMessage kind, const Raft* raft, u16 receiver_version, N
       forge_unsolicited_reply(*raft, sender, frame);
       return true;
     case ForgedMessage::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
-    case ForgedMessage::distant_version:
-      sender.minor = protocol_version_at(receiver_version, 2);
-      break;
+    case ForgedMessage::distant_version: sender.minor = receiver_version + 2; break;
+    case ForgedMessage::unknown_type:
+      sender.minor = receiver_version + 1;
+      forge_unknown_type(sender, frame);
+      return true;
   }
   wire::encode(sender, raft::Message{request}, frame);
   return true;

@@ -26,10 +26,11 @@ enum class ForgedMessage : u8 {
   answers_what_was_not_asked,
   leaps_in_terms,
   distant_version,  // two protocol versions ahead of the receiver
+  unknown_type,     // a message type that the next protocol version might add
 };
-inline constexpr u64 kForgedMessageKinds = 5;  // excluding `none`
+inline constexpr u64 kForgedMessageKinds = 6;  // excluding `none`
 SNOWFLK_NAMES(ForgedMessage, none, second_leader_of_a_term, lacks_a_committed_entry,
-              answers_what_was_not_asked, leaps_in_terms, distant_version);
+              answers_what_was_not_asked, leaps_in_terms, distant_version, unknown_type);
 /// The names of all `ForgedMessage` values except `none`.
 inline constexpr auto kForgedMessageNames = [] {
   std::array<std::string_view, kForgedMessageKinds> names;

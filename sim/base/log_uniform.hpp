@@ -39,10 +39,4 @@ inline u32 random_ppm_or_zero(Prng& prng, u32 low, u32 high, Ratio probability =
   return enabled ? sample : 0;
 }
 
-/// Returns true with probability `probability`, like `Prng::chance()`, but maps the highest random
-/// values to true instead of the lowest.
-inline bool chance_from_high_values(Prng& prng, Ratio probability) {
-  return !prng.chance({probability.denominator - probability.numerator, probability.denominator});
-}
-
 }  // namespace snowflk::sim

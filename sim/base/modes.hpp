@@ -14,15 +14,14 @@ const System& raft_only_system();
 struct SimModeSpec {
   std::string_view name;
   const System& (*system)();
-  u32 min_generator_version;
   std::string_view help;
 };
 
 inline constexpr auto kSimModeSpecs = std::to_array<SimModeSpec>({
-    {"lite", full_system, 2, "small worlds, mild faults"},
-    {"swarm", full_system, 1, "all faults that a cluster must survive"},
-    {"beyond", full_system, 2, "faults beyond the fault model; checks safety only"},
-    {"protocol", raft_only_system, 11, "Raft alone, without files"},
+    {"lite", full_system, "small worlds, mild faults"},
+    {"swarm", full_system, "all faults that a cluster must survive"},
+    {"beyond", full_system, "faults beyond the fault model; checks safety only"},
+    {"protocol", raft_only_system, "Raft alone, without files"},
 });
 
 /// Index into `kSimModeSpecs`. Additional modes need no enumerator and use the `protocol`

@@ -5,10 +5,8 @@
 
 #include "core/node/api/options.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/releases.hpp"
 #include "sim/base/system.hpp"
 #include "sim/base/text/configuration_text.hpp"
-#include "sim/base/versions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -22,12 +20,12 @@ std::optional<std::string> validate_network_options(const NetworkOptions& networ
   if (network.straggler_ppm > kMillion) return "straggler_ppm is more than a million";
   if (network.straggler_delay < Duration{0}) return "straggler_delay must not be negative";
   if (network.straggler_delay > seconds(60)) return "straggler_delay must be at most 60 seconds";
-  if (network.late_answer_ppm > kMillion) return "late_answer_ppm is more than a million";
-  if (network.late_answer_delay < Duration{0}) return "late_answer_delay must not be negative";
+  if (network.late_answer_ppm > kMillion) return "late_reply_ppm is more than a million";
+  if (network.late_answer_delay < Duration{0}) return "late_reply_delay must not be negative";
   if (network.late_answer_delay > seconds(60)) {
-    return "late_answer_delay must be at most 60 seconds";
+    return "late_reply_delay must be at most 60 seconds";
   }
-  if (network.forged_message_ppm > kMillion) return "impossible_ppm is more than a million";
+  if (network.forged_message_ppm > kMillion) return "forged_ppm is more than a million";
   if (network.delay_min < Duration{0}) return "the minimum delay is negative";
   if (network.delay_mean < Duration{0}) return "the mean delay is negative";
   if (network.delay_min > seconds(10)) return "the minimum delay is more than 10 seconds";
@@ -65,8 +63,6 @@ std::optional<std::string> validate_fault_options(const FaultOptions& faults) {
   if (!too_frequent_option.empty()) {
     return std::string{too_frequent_option} + " is less than a millisecond";
   }
-  if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
-  if (faults.upgrade_ahead_max > kVersionOffsetMax) return "upgrade_ahead_max is more than 2";
   return std::nullopt;
 }
 
@@ -76,13 +72,13 @@ std::optional<std::string> validate_workload_options(const WorkloadOptions& work
   if (workload.keys > 100'000) return "there are more than 100,000 keys";
   if (workload.value_bytes > 60'000) return "values are longer than 60,000 bytes";
   if (workload.think_mean < Duration{0}) return "the mean think time is negative";
-  if (workload.timeout <= Duration{0}) return "the client timeout (patience) is 0 or negative";
+  if (workload.timeout <= Duration{0}) return "the client timeout is 0 or negative";
   if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
-  if (workload.pinned_client_ppm > kMillion) return "loyal_ppm is more than a million";
-  if (workload.msetnx_ppm > kMillion) return "newest_ppm is more than a million";
+  if (workload.pinned_client_ppm > kMillion) return "pinned_clients_ppm is more than a million";
+  if (workload.msetnx_ppm > kMillion) return "msetnx_ppm is more than a million";
   if (workload.exec_ro_ppm > kMillion) return "exec_ro_ppm is more than a million";
   if (workload.keyspace_ppm > kMillion) return "keyspace_ppm is more than a million";
-  if (workload.any_command_ppm > kMillion) return "any_ppm is more than a million";
+  if (workload.any_command_ppm > kMillion) return "any_command_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
   if (workload.pipeline < 1) return "the client pipeline depth is 0";
   if (workload.pipeline > 1'000) return "the client pipeline depth is more than 1000";
@@ -120,33 +116,21 @@ std::optional<std::string> log_conflict(const StartingLog& one, const StartingLo
 
 std::optional<std::string> validate_starting_logs(const WorldOptions& options) {
   if (options.start.size() > options.nodes) return "there are more starting logs than nodes";
-  if (!options.start.empty() && options.node.introductions && options.versions.empty()) {
-    return "nodes with starting logs already know all directory ids, so they cannot use "
-           "\"introductions\"";
+  if (!options.start.empty() && options.node.bootstraps) {
+    return "nodes with starting logs have already formed a cluster, so \"bootstraps\" must be "
+           "false";
   }
   for (const StartingLog& start : options.start) {
     if (auto error = validate_starting_log(start, initial_member_count(options))) return error;
-    if (!start.members.empty() &&
-        protocol_version_at(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
-      return "an initial log with configuration entries needs " +
-             release_text(raft::kWholeRaftSince);
-    }
   }
   return starting_log_conflict(options);
 }
 
-std::optional<std::string> validate_version_options(const WorldOptions& options) {
-  if (options.node.minor < kOldestProtocolVersion || options.node.minor > wire::kProtocolVersion) {
-    return R"(the protocol version (minor) must be 4 to 7; use "release" to name a release)";
-  }
-  if (options.node.founders > options.nodes) {
-    return "there are more initial members (founders) than nodes";
+std::optional<std::string> validate_members_and_versions(const WorldOptions& options) {
+  if (options.node.initial_members > options.nodes) {
+    return "there are more initial members than nodes";
   }
   for (u32 at = initial_member_count(options); at < options.nodes; ++at) {
-    const i64 version = at < options.versions.size() ? options.versions[at] : 0;
-    if (i64{options.node.minor} + version < raft::kWholeRaftSince) {
-      return "a node that is not an initial member needs " + release_text(raft::kWholeRaftSince);
-    }
     if (at < options.start.size() && options.start[at].term != Term{}) {
       return "a node that is not an initial member cannot have a starting log";
     }
@@ -154,9 +138,9 @@ std::optional<std::string> validate_version_options(const WorldOptions& options)
   if (options.versions.size() > options.nodes) {
     return "the list of node versions is longer than the number of nodes";
   }
-  for (const i64 version : options.versions) {
-    if (version < -kVersionOffsetMax || version > kVersionOffsetMax) {
-      return "a node's protocol version offset must be from -2 to 2";
+  for (const u16 version : options.versions) {
+    if (version < wire::kPreviousProtocolVersion || version > wire::kProtocolVersion) {
+      return "a node's protocol version must be that of this release or the previous one";
     }
   }
   return std::nullopt;
@@ -210,10 +194,10 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   }
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.corruptible_nodes_max > options.nodes) {
-    return "rot_nodes_max exceeds the number of nodes";
+    return "corruptible_nodes_max exceeds the number of nodes";
   }
   if (options.faults.permanent_faults_max > options.system->permanent_faults_max(options.nodes)) {
-    return "left_out_max keeps so many nodes faulty that no majority is left";
+    return "permanent_faults_max keeps so many nodes faulty that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes exceeds the number of nodes";
   if (auto error = options.system->unsupported_option(options)) return error;
@@ -226,14 +210,12 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (auto error = validate_fault_options(options.faults)) return error;
   if (auto error = validate_workload_options(options.workload)) return error;
   if (auto error = validate_starting_logs(options)) return error;
-  if (auto error = validate_version_options(options)) return error;
+  if (auto error = validate_members_and_versions(options)) return error;
   return node::invalid(node_options(options, NodeId{1}));
 }
 
-i64 first_version(const WorldOptions& options) {
-  i64 first = 0;
-  for (const i64 version : options.versions) first = std::min(first, version);
-  return first;
+u16 lowest_initial_version(const WorldOptions& options) {
+  return options.versions.empty() ? wire::kProtocolVersion : std::ranges::min(options.versions);
 }
 
 DiskOptions disk_options(const WorldOptions& options, NodeId self) {
@@ -261,24 +243,15 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   result.batch_bytes_max = options.node.batch_bytes_max;
   result.value_cache_bytes = options.node.value_cache_bytes;
   result.bounds = static_cast<const NodeBounds&>(options.node);
-  // A cluster created before directory ids existed has to exchange them after its upgrade.
-  const u16 first = protocol_version_at(options.node.minor, first_version(options));
-  result.always_sends_handshake =
-      options.node.introductions || !has_directory_ids(first) || members_may_change(options);
-  result.version = protocol_version_at(options.node.minor, 0);
-  if (!options.node.introductions) result.first_version = first;
+  result.version = initial_version(options, self);
+  result.always_sends_handshake = options.node.bootstraps || members_may_change(options);
+  if (!options.node.bootstraps) result.first_version = lowest_initial_version(options);
   result.check_quorum = options.node.check_quorum;
   result.leader_stickiness = options.node.leader_stickiness;
   result.joint_changes = options.node.joint_changes;
   result.leases = options.node.leases;
   result.drift_ppm_max = options.node.lease_drift_ppm;
-  result.compacts = options.node.compacts || options.node.compacts_on_request;
   result.compacts_on_request = options.node.compacts_on_request;
-  result.repairs = options.node.repairs;
-  result.reserves = options.node.reserves;
-  result.copies_hints = options.node.copies_hints;
-  result.records_log_end = options.node.records_log_end;
-  result.agrees_on_time = options.node.agrees_on_time;
   result.scrub_interval = options.node.scrub_interval;
   result.check_expensive_invariants = options.check_expensive_invariants;
   return result;

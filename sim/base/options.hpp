@@ -1,9 +1,9 @@
 // The configuration of a simulated world: sizes, timing, workload and faults.
 //
-// A run is identified by (build, these options, generator version, seed). Probabilities are
+// A run is identified by (build, these options, seed). Probabilities are
 // integers in parts per million. Each option is documented once, in its `Field`, which scenarios,
 // their schema and reports all use. `invalid()` validates user input; sim/swarm/swarm.hpp generates
-// random options. Defaults must never change, because seeds and scenarios depend on them.
+// random options.
 #pragma once
 
 #include <map>
@@ -26,8 +26,6 @@ struct AnyProtocol;
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
-/// The default wire protocol version. It never changes, so old scenarios keep their meaning.
-inline constexpr u32 kOldestProtocolVersion = 4;
 
 /// Applies to each directed link between nodes. Client connections use only the delays.
 struct NetworkOptions {
@@ -42,15 +40,12 @@ struct NetworkOptions {
   u64 bytes_per_second = 0;
   u32 queue_max = 0;
   bool drop_oldest = false;
-  // Since generator version 3.
   u32 straggler_ppm = 0;
   Duration straggler_delay = seconds(1);
-  // Since version 4.
   u32 late_answer_ppm = 0;
   Duration late_answer_delay = milliseconds(200);
-  // Since version 8.
   u32 forged_message_ppm = 0;
-  bool isolated_get_duplicates = false;  // since version 14
+  bool isolated_get_duplicates = false;
   static constexpr auto fields() {
     return field_list(
         Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peer messages that are lost"},
@@ -75,14 +70,14 @@ struct NetworkOptions {
               "Share of peer messages that are delivered again after a long delay"},
         Field{"straggler_delay_ns", &NetworkOptions::straggler_delay,
               "Mean delay of a straggler (a late duplicate of a message)"},
-        Field{"late_answer_ppm", &NetworkOptions::late_answer_ppm,
+        Field{"late_reply_ppm", &NetworkOptions::late_answer_ppm,
               "Share of peer replies that are delivered again after a long delay"},
-        Field{"late_answer_delay_ns", &NetworkOptions::late_answer_delay,
+        Field{"late_reply_delay_ns", &NetworkOptions::late_answer_delay,
               "Mean delay of a late duplicate of a reply"},
-        Field{"impossible_ppm", &NetworkOptions::forged_message_ppm,
+        Field{"forged_ppm", &NetworkOptions::forged_message_ppm,
               "Share of peer messages that are replaced by a message that violates the protocol"},
         Field{"isolated_get_duplicates", &NetworkOptions::isolated_get_duplicates,
-              "The late duplicates of `straggler` and `late_answer` still reach a node whose "
+              "The late duplicates of `straggler` and `late_reply` still reach a node whose "
               "incoming links have all been cut since they were sent"});
   }
 };
@@ -100,13 +95,12 @@ struct DiskOptions {
   u64 capacity_bytes = 0;
   u32 garbage_ppm = 0;     // outside the fault model: recovery is not required
   u32 lying_sync_ppm = 0;  // never enabled in generated worlds
-  // Since generator version 9.
   u32 weak_nodes = 0;
   u64 weak_capacity_bytes = 0;
   Duration weak_delay{};
-  Duration background_delay{};  // since version 13
+  Duration background_delay{};
   u32 slow_read_ppm = 0;
-  Duration slow_read_delay_max = milliseconds(400);  // since version 14
+  Duration slow_read_delay_max = milliseconds(400);
   // Internal, for recorded schedules. At a crash, the first operation in a manually scheduled disk
   // queue counts as in flight.
   bool queued_counts_as_in_flight = false;
@@ -151,8 +145,8 @@ struct ClockOptions {
   u32 drift_ppm_max = 200;  // 0 to 50,000
   bool synchronized = false;
   Duration wall_offset_max;
-  bool majority_is_accurate = false;  // since generator version 13
-  Duration tick{};                    // since generator version 13
+  bool majority_is_accurate = false;
+  Duration tick{};
   Duration wake_delay_max{};
   [[nodiscard]] bool may_be_inaccurate(NodeId node) const {
     return !majority_is_accurate || node.value % 3 == 0;
@@ -165,7 +159,7 @@ struct ClockOptions {
               "All wall clocks begin at the same time. If false, each begins up to 1000 s ahead"},
         Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
               "Maximum initial wall clock skew"},
-        Field{"majority_right", &ClockOptions::majority_is_accurate,
+        Field{"majority_accurate", &ClockOptions::majority_is_accurate,
               "Keep a majority of clocks accurate: only nodes 3, 6 and 9 get drift, skew and clock "
               "faults"},
         Field{"wake_delay_max_ns", &ClockOptions::wake_delay_max,
@@ -187,20 +181,19 @@ struct WorkloadOptions {
   u32 value_bytes = 16;  // 0 to 60,000
   Duration think_mean = milliseconds(20);
   Duration timeout = milliseconds(3000);
-  u32 empty_ppm = 0;          // since generator version 3
-  u32 pinned_client_ppm = 0;  // since version 4
-  // Since version 8.
+  u32 empty_ppm = 0;
+  u32 pinned_client_ppm = 0;
   u32 msetnx_ppm = 0;
   u32 any_command_ppm = 0;
   u32 long_value_bytes = 0;  // 0 to 1,000,000
   u32 pipeline = 1;          // 1 to 1000
   u32 readers = 0;           // number of read-only clients
-  u32 session_ppm = 0;       // since version 11
-  u32 keyspace_ppm = 0;      // since version 12
-  u32 exec_ro_ppm = 0;       // since version 13
+  u32 session_ppm = 0;
+  u32 keyspace_ppm = 0;
+  u32 exec_ro_ppm = 0;
   u32 edge_ppm = 0;
   u32 command_bias_seed = 0;
-  u32 colliding_keys = 0;  // since version 14
+  u32 colliding_keys = 0;
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -210,42 +203,43 @@ struct WorkloadOptions {
         Field{"value_bytes", &WorkloadOptions::value_bytes, "Approximate value size"},
         Field{"think_mean_ns", &WorkloadOptions::think_mean,
               "Mean client think time between a reply and the next request"},
-        Field{"patience_ns", &WorkloadOptions::timeout,
+        Field{"timeout_ns", &WorkloadOptions::timeout,
               "Client timeout, after which an operation's outcome is recorded as unknown"},
         Field{"empty_ppm", &WorkloadOptions::empty_ppm, "Share of values that are empty"},
-        Field{"loyal_ppm", &WorkloadOptions::pinned_client_ppm,
+        Field{"pinned_clients_ppm", &WorkloadOptions::pinned_client_ppm,
               "Share of clients that are pinned to one node"},
-        Field{
-            "newest_ppm", &WorkloadOptions::msetnx_ppm,
-            "Share of multi-key writes that use MSETNX, which the earliest protocol versions lack"},
-        Field{"any_ppm", &WorkloadOptions::any_command_ppm,
-              "Share of operations chosen from all commands of snowflk 0.1, with random arguments"},
+        Field{"msetnx_ppm", &WorkloadOptions::msetnx_ppm,
+              "Share of multi-key writes that use MSETNX"},
+        Field{"any_command_ppm", &WorkloadOptions::any_command_ppm,
+              "Share of operations chosen from the commands without expiry or transactions, with "
+              "random arguments"},
         Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
-              "Maximum size of occasional large values in the operations that `any` and `keyspace` "
+              "Maximum size of occasional large values in the operations that `any_command` and "
+              "`keyspace` "
               "enable; 0: none"},
         Field{"pipeline", &WorkloadOptions::pipeline,
               "Pipeline depth: maximum number of outstanding commands per client"},
         Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"},
         Field{"session_ppm", &WorkloadOptions::session_ppm,
               "Share of clients that write in an exactly-once session and retry unanswered writes"},
-        Field{"keyspace_ppm", &WorkloadOptions::keyspace_ppm,
-              "Share of operations chosen from all commands of snowflk 0.2, including key expiry "
-              "and transactions"},
+        Field{
+            "keyspace_ppm", &WorkloadOptions::keyspace_ppm,
+            "Share of operations chosen from all commands, including key expiry and transactions"},
         Field{"exec_ro_ppm", &WorkloadOptions::exec_ro_ppm,
-              "Share of `keyspace` operations that are read-only transactions (SNOWFLK.EXEC_RO, "
-              "snowflk 0.3)"},
+              "Share of `keyspace` operations that are read-only transactions (SNOWFLK.EXEC_RO)"},
         Field{"edge_ppm", &WorkloadOptions::edge_ppm,
               "Share of edge-case arguments: sizes near a node limit and imminent expiry times. "
               "Clients then also read within sessions and close them"},
-        Field{"favourites", &WorkloadOptions::command_bias_seed,
-              "Seed that selects four commands to make up half of the `any` and `keyspace` "
+        Field{"command_bias_seed", &WorkloadOptions::command_bias_seed,
+              "Seed that selects four commands to make up half of the `any_command` and `keyspace` "
               "operations; 0: no bias"},
         Field{"colliding_keys", &WorkloadOptions::colliding_keys,
               "How many of the keys, at most, are chosen to have the same hash"});
   }
 };
 
-/// The configuration of the simulated nodes (see core/node/api/options.hpp).
+/// The configuration of the simulated nodes (see core/node/api/options.hpp). The short timeouts are
+/// the basis of generated worlds; a scenario starts from scenario::default_node_settings().
 struct NodeSettings : NodeBounds {
   static constexpr std::string_view kName = "node";
   Duration election_timeout_min = milliseconds(150);
@@ -256,28 +250,20 @@ struct NodeSettings : NodeBounds {
   u64 segment_bytes = 256ULL << 10;
   u64 batch_bytes_max = 64ULL << 10;
   u64 value_cache_bytes = 64ULL << 10;
-  bool introductions = false;
+  bool bootstraps = false;
   bool check_quorum = true;
   bool leader_stickiness = true;
-  bool compacts = false;
-  bool repairs = false;
-  bool reserves = false;
-  bool copies_hints = false;
   bool compacts_on_request = false;
-  bool agrees_on_time = false;
   bool batches_requests = false;
-  Duration scrub_interval{};
-  u32 minor = kOldestProtocolVersion;  // protocol version, at most wire::kProtocolVersion
-  // Since generator version 11. These options need protocol version 5.
-  u32 founders = 0;
+  Duration scrub_interval = seconds(3600);
+  u32 initial_members = 0;
   bool joint_changes = true;
   bool leases = false;
   u32 lease_drift_ppm = 50'000;
-  u32 older_version_starts = 0;     // starts with an older version of a user-defined state machine
-  u32 randomized_settings_ppm = 0;  // since generator version 13
+  u32 older_version_starts = 0;  // starts with an older version of a user-defined state machine
+  u32 randomized_settings_ppm = 0;
   u32 crash_probe_budget_ppm = 0;
   bool runs_connection_probe = false;
-  bool records_log_end = false;  // since generator version 14
   // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields_with_bounds(auto... bounds) {
     return field_list(
@@ -295,35 +281,22 @@ struct NodeSettings : NodeBounds {
         Field{"batch_bytes_max", &NodeSettings::batch_bytes_max,
               "Maximum payload size of a log batch (group commit)"},
         Field{"value_cache_bytes", &NodeSettings::value_cache_bytes, "Size of the value cache"},
-        Field{"introductions", &NodeSettings::introductions,
-              "Nodes exchange directory ids at startup, as in a new cluster, instead of knowing "
-              "them in advance"},
+        Field{"bootstraps", &NodeSettings::bootstraps,
+              "Nodes form the cluster as servers do: they exchange directory ids, and the first "
+              "leader appends a version entry. If false, the cluster has already formed, as it has "
+              "in a scenario with `start` or `manual`"},
         Field{"check_quorum", &NodeSettings::check_quorum,
               "A leader steps down if it does not hear from a majority"},
         Field{"leader_stickiness", &NodeSettings::leader_stickiness,
               "A node that has recently heard from a leader rejects vote requests"},
-        Field{"compacts", &NodeSettings::compacts,
-              "Nodes take snapshots and merge files, so that their logs stay short"},
         Field{"compacts_on_request", &NodeSettings::compacts_on_request,
               "Compact the log only at a scenario's `compact` step, and exactly up to its index"},
-        Field{"repairs", &NodeSettings::repairs, "Nodes repair damaged data from their peers"},
-        Field{"reserves", &NodeSettings::reserves,
-              "Nodes reserve disk space for deletions and merges"},
-        Field{"agrees_on_time", &NodeSettings::agrees_on_time,
-              "Leaders derive entry timestamps from the wall clocks of a majority (since snowflk "
-              "0.2)"},
-        Field{"gathers_requests", &NodeSettings::batches_requests,
+        Field{"batches_requests", &NodeSettings::batches_requests,
               "Tell nodes that more requests are queued, so that they batch requests as a busy "
               "server does"},
-        Field{"copies_hints", &NodeSettings::copies_hints,
-              "Nodes keep a redundant copy of each hint file, from which they restore a lost one"},
-        Field{"records_log_end", &NodeSettings::records_log_end,
-              "Nodes record the durable end of their logs in the file LOG_END, as a server does"},
         Field{"scrub_interval_ns", &NodeSettings::scrub_interval,
-              "Pause between background scans for corruption, if `repairs` is on; 0s: no scans"},
-        Field{"minor", &NodeSettings::minor,
-              "Wire protocol version: 4 is release 0.1, 5 is 0.2, and 6 is 0.3"},
-        Field{"founders", &NodeSettings::founders,
+              "Pause between background scans for corruption; 0s: no scans"},
+        Field{"initial_members", &NodeSettings::initial_members,
               "Number of initial members, counted from node 1; the other nodes wait to be added. "
               "0: all"},
         Field{"joint_changes", &NodeSettings::joint_changes,
@@ -331,17 +304,17 @@ struct NodeSettings : NodeBounds {
         Field{"leases", &NodeSettings::leases, "Enable lease-based reads on the leader"},
         Field{"lease_drift_ppm", &NodeSettings::lease_drift_ppm,
               "Maximum clock drift that leases tolerate"},
-        Field{"older_starts", &NodeSettings::older_version_starts,
+        Field{"older_version_starts", &NodeSettings::older_version_starts,
               "Tests upgrades of a user-defined state machine. With a value of N, a node runs N "
               "versions behind the newest at its first start, N-1 at its third, and so on. Once "
               "faults are healed, all nodes run the newest"},
-        Field{"varied_ppm", &NodeSettings::randomized_settings_ppm,
+        Field{"randomized_settings_ppm", &NodeSettings::randomized_settings_ppm,
               "Share of server settings that are randomized at each node start, within the "
               "configured timeouts and sizes"},
-        Field{"power_trials_ppm", &NodeSettings::crash_probe_budget_ppm,
+        Field{"crash_probe_budget_ppm", &NodeSettings::crash_probe_budget_ppm,
               "Work budget of the probes `comes_back`, `damage_is_noticed` and `ends_in_time`, as "
               "a share of the run's own work"},
-        Field{"connection_trial", &NodeSettings::runs_connection_probe,
+        Field{"connection_probe", &NodeSettings::runs_connection_probe,
               "Run the `connection_order` check before faults are healed"},
         bounds...);
   }
@@ -386,7 +359,7 @@ struct WorldOptions {
   WorkloadOptions workload;
   NodeSettings node;
   std::vector<StartingLog> start;  // by node id - 1; may omit nodes; not serialized
-  std::vector<i64> versions;       // initial versions by node id - 1 (versions.hpp)
+  std::vector<u16> versions;       // see initial_version()
   bool safety_only = false;        // skip liveness checks: the faults may be unrecoverable
   bool check_expensive_invariants = true;
   static constexpr auto fields() {
@@ -417,17 +390,23 @@ node::Options node_options(const WorldOptions& options, NodeId self);
 
 /// How many nodes are members at the start.
 inline u32 initial_member_count(const WorldOptions& options) {
-  return options.node.founders == 0 ? options.nodes : options.node.founders;
+  return options.node.initial_members == 0 ? options.nodes : options.node.initial_members;
 }
 
 inline bool members_may_change(const WorldOptions& options) {
-  return options.node.founders != 0 || options.faults.membership_change_every != Duration{0};
+  return options.node.initial_members != 0 || options.faults.membership_change_every != Duration{0};
 }
 
 /// The disk options of node `self` during the fault phase.
 DiskOptions disk_options(const WorldOptions& options, NodeId self);
 
-/// The initial cluster version as an offset (versions.hpp): the oldest node's, capped at 0.
-i64 first_version(const WorldOptions& options);
+/// The highest protocol version that `node` offers at its first start. The previous release is
+/// this build, capped at `wire::kPreviousProtocolVersion`.
+inline u16 initial_version(const WorldOptions& options, NodeId node) {
+  return node.value <= options.versions.size() ? options.versions[node.value - 1]
+                                               : wire::kProtocolVersion;
+}
+/// The lowest initial_version() of all nodes.
+u16 lowest_initial_version(const WorldOptions& options);
 
 }  // namespace snowflk::sim

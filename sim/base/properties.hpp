@@ -212,9 +212,9 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 50, with::crash_probes,
       skip_reason_mask(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"log_end_recorded", PropertyGroup::storage, "safety",
-     "With `records_log_end`, the file `LOG_END` names each batch as soon as that is durable. "
+     "The file `LOG_END` names each batch as soon as that is durable. "
      "It is synced within a second, and once the node is idle or has shut down.",
-     {PropertyFamily::full, 90, with::log_end_records,
+     {PropertyFamily::full, 90, with::any,
       skip_reason_mask(beyond_bounds, damaged_disk, disk_errors)}},
     {"ends_in_time", PropertyGroup::storage, "liveness",
      "If its peers and its disk stopped responding, a node would still answer all requests, step "
@@ -246,7 +246,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 20, with::divergence}},
     {"keeps_intact_values", PropertyGroup::storage, "safety",
      "A node that has the value of a key installs no snapshot in which that value is lost.",
-     {PropertyFamily::full, 5, with::snapshots}},
+     {PropertyFamily::full, 5, with::any}},
     {"true_alarms", PropertyGroup::storage, "liveness",
      "A node halts, or reports corruption, state divergence, or a member's directory or version as "
      "wrong, only if the simulator injected a fault that explains it. A corrupt value on a sole "
@@ -259,51 +259,48 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90}},
     {"no_early_expiry", PropertyGroup::storage, "safety",
      "No key expires earlier than its TTL and the tolerance in docs/run/KEYS.md allow. The check "
-     "applies from snowflk 0.3 on, and uses the true time and the measured clock errors.",
-     {PropertyFamily::full, 30, with::key_expiry, skip_reason_mask(older_release)}},
+     "uses the true time and the measured clock errors.",
+     {PropertyFamily::full, 30, with::key_expiry}},
     {"stamp_pace", PropertyGroup::storage, "safety",
      "Entry timestamps advance with the leader's monotonic clock, jump ahead only to a time that a "
      "majority of wall clocks has reached, and are never earlier than all wall clocks for a "
-     "command. This applies with `agrees_on_time`. Scripted advances of one node's clock are "
+     "command. Scripted advances of one node's clock are "
      "allowed for.",
-     {PropertyFamily::full, 90, with::agreed_time, skip_reason_mask(older_release)}},
+     {PropertyFamily::full, 90, with::any}},
     {"metadata_in_turn", PropertyGroup::storage, "safety",
      "A node writes a new version of its metadata only after the previous version is durable.",
      {PropertyFamily::full, 90, with::any, skip_reason_mask(damaged_disk)}},
-    {"id_stored_twice", PropertyGroup::storage, "liveness",
-     "An upgraded node participates only after it has stored both copies of the directory ids.",
-     {PropertyFamily::raft, 40, with::no_directory_ids, skip_reason_mask(damaged_disk)}},
     {"patch_restores", PropertyGroup::storage, "safety",
      "A repair changes only bytes that the simulator has damaged, or that a crash has left "
      "blank.",
-     {PropertyFamily::full, 20, with::in_place_repairs}},
+     {PropertyFamily::full, 20, with::damage}},
     {"whole_snapshot", PropertyGroup::storage, "safety",
      "Each snapshot suffices for recovery after a power failure: its hint files are durable, "
      "cover all keys and list no record twice, and each key points to durable bytes in a file "
      "that the manifest lists. Corrupted disks are not checked.",
-     {PropertyFamily::full, 60, with::snapshots, skip_reason_mask(damaged_disk)}},
+     {PropertyFamily::full, 60, with::any, skip_reason_mask(damaged_disk)}},
     {"install_keeps_log", PropertyGroup::storage, "safety",
      "A follower does not install a snapshot whose last entry is already in its log.",
-     {PropertyFamily::full, 10, with::snapshots}},
+     {PropertyFamily::full, 10, with::any}},
     {"rebuilt_up_to_date", PropertyGroup::storage, "safety",
      "A leader does not offer a snapshot to a corrupted node that has a higher term.",
-     {PropertyFamily::full, 10, with::rebuilds}},
+     {PropertyFamily::full, 10, with::damage}},
     {"log_as_listed", PropertyGroup::storage, "liveness",
      "After a snapshot, the log contains no segment that the manifest records as compacted.",
-     {PropertyFamily::full, 60, with::snapshots}},
+     {PropertyFamily::full, 60, with::any}},
     {"log_kept_for_repairs", PropertyGroup::storage, "liveness",
      "A node that has seen no leader since it started keeps three sealed log segments for repairs, "
      "unless its disk is full or a merge is requested.",
-     {PropertyFamily::full, 20, with::repairs}},
+     {PropertyFamily::full, 20, with::any}},
     {"log_kept_for_followers", PropertyGroup::storage, "liveness",
      "A leader retains the entries that a responsive follower lacks, up to eight segments plus "
      "those written during a snapshot transfer, unless either node is short of disk space.",
-     {PropertyFamily::full, 40, with::snapshots, skip_reason_mask(little_room)}},
+     {PropertyFamily::full, 40, with::any, skip_reason_mask(little_room)}},
     {"kept_for_others", PropertyGroup::storage, "liveness",
      "The log segments and obsolete files that a leader retains for followers stay within the "
      "limits in docs/run/STORAGE.md. The log is not checked in a step that writes a batch, or "
      "while a node with `repairs` knows no leader.",
-     {PropertyFamily::full, 90, with::snapshots}},
+     {PropertyFamily::full, 90, with::any}},
     {"space_for_startup", PropertyGroup::storage, "liveness",
      "A node that lacks the disk space to start first removes the files that it no longer needs.",
      {PropertyFamily::full, 1, with::small_disks, skip_reason_mask(disk_errors)}},
@@ -313,7 +310,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 10, with::weak_disks}},
     {"hint_copy_is_used", PropertyGroup::storage, "liveness",
      "A node tries the redundant copy of a corrupt hint file before it refuses to participate.",
-     {PropertyFamily::full, 5, with::rebuilds}},
+     {PropertyFamily::full, 5, with::damage}},
     {"acknowledged_survives", PropertyGroup::storage, "safety",
      "Every acknowledged write is in the committed log, and every applied command is one that a "
      "client sent.",
@@ -321,7 +318,7 @@ inline constexpr auto kProperties = [] {
      {16, "section 5.3: a committed entry is durable"}},
     {"refusal_without_rot", PropertyGroup::storage, "liveness",
      "A node refuses to participate only if it has discarded its data to free disk space, or if "
-     "the simulator injected the corruption that it reports. From snowflk 0.2 on, a single-node "
+     "the simulator injected the corruption that it reports. A single-node "
      "cluster must keep serving despite a corrupt value outside the log.",
      {PropertyFamily::full, 90}},
     {"damaged_frame", PropertyGroup::storage, "safety",
@@ -401,7 +398,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 50, with::any, kNotQuiescentReasons}},
     {"space_at_rest", PropertyGroup::after_faults, "",
      "rest",
-     {PropertyFamily::full, 30, with::snapshots,
+     {PropertyFamily::full, 30, with::any,
       kNotQuiescentReasons | skip_reason_mask(disk_errors)}},
     {"same_knowledge", PropertyGroup::after_faults, "safety",
      "All nodes of a quiescent cluster agree on the replicated state, and a node recovers that "
@@ -414,7 +411,7 @@ inline constexpr auto kProperties = [] {
      "A follower in a quiescent cluster repairs a flipped bit in place, with a peer's copy of the "
      "data. The check flips a bit in a recent entry or an older value. A rebuild from a snapshot "
      "does not count, because it would mask a broken in-place repair.",
-     {PropertyFamily::full, 20, with::repairs,
+     {PropertyFamily::full, 20, with::any,
       kNotQuiescentReasons | skip_reason_mask(too_few_members)}},
     {"memory", PropertyGroup::after_faults, "liveness",
      "In a quiescent cluster, no part of a node's state is larger than docs/test/CHECKS.md "
@@ -423,12 +420,12 @@ inline constexpr auto kProperties = [] {
     {"little_room", PropertyGroup::after_faults, "liveness",
      "With nearly full disks, each node still runs the merges that fit, and mass deletions do not "
      "block the cluster. The check fills the disks of the quiescent cluster if the run set "
-     "`capacity_bytes` or `weak_capacity_bytes`. From snowflk 0.2 on, a follower that fell behind "
+     "`capacity_bytes` or `weak_capacity_bytes`. A follower that fell behind "
      "with a full disk catches up once the keys are deleted.",
      {PropertyFamily::full, 50, with::small_disks, kNotQuiescentReasons}},
     {"timely_expiry", PropertyGroup::after_faults, "liveness",
      "In a quiescent cluster, a key's TTL counts down, and the key expires on time without "
-     "further writes and is erased on all nodes. From snowflk 0.3 on, restarting all nodes "
+     "further writes and is erased on all nodes. Restarting all nodes "
      "extends a TTL by at most a second, and log timestamps then catch up with the wall clocks.",
      {PropertyFamily::full, 50, with::key_expiry,
       kNotQuiescentReasons | skip_reason_mask(no_answer)}},

@@ -1,8 +1,8 @@
 // A world's random number streams. Each purpose has its own, so that consuming a number for one
 // purpose does not affect the others.
 //
-// A stream is keyed by (seed, entity, purpose). Purpose ids are never changed or reused, which
-// keeps the digests of existing seeds stable.
+// A stream is keyed by (seed, entity, purpose). Changing a purpose's id changes every run that uses
+// it.
 #pragma once
 
 #include <bit>
@@ -10,10 +10,6 @@
 #include "core/base/prng.hpp"
 
 namespace snowflk::sim {
-
-/// The newest version of the world generator. The world for a given seed and version never changes,
-/// so any new random choice needs a new version.
-inline constexpr u32 kGeneratorVersion = 14;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
@@ -45,24 +41,10 @@ enum class Stream : u8 {
   client_command = 42,
   client_value = 43,
   healing = 34,  // per run: which nodes stay faulty
-  swarm = 50,    // per run, like the following streams
+  swarm = 50,    // per step of the generator
   swarm_lite = 51,
   swarm_beyond_fault_model = 52,
-  generator_v2_options = 53,  // options added in generator version 2
-  generator_v3_options = 54,
-  generator_v4_options = 55,
-  generator_v5_options = 56,
-  generator_v6_options = 57,
-  generator_v7_options = 58,
-  generator_v8_options = 59,
-  swarm_profile_choice = 62,
-  generator_v9_options = 63,
-  generator_v10_options = 64,
-  generator_v11_options = 65,
   swarm_protocol = 66,
-  generator_v12_options = 91,
-  generator_v13_options = 92,
-  generator_v14_options = 96,
   swarm_option_ranges = 93,  // per option
   settings = 94,             // per start of a node
   hunt = 95,

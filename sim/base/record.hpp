@@ -231,7 +231,7 @@ struct NodeTampered {
 /// The node was killed, if it was running, and will restart with another version.
 struct NodeUpgraded {
   static constexpr std::string_view kName = "node_upgraded";
-  i64 version = 0;  // protocol version offset (sim/base/versions.hpp)
+  u16 version = 0;  // the highest protocol version that it will offer
   SNOWFLK_FIELDS(NodeUpgraded, version);
 };
 

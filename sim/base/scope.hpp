@@ -20,7 +20,6 @@ inline constexpr auto kStageNames =
 /// A system's time scale is its longest timeout. Generated durations assume this default.
 inline constexpr Duration kDefaultTimeScale = milliseconds(150);
 inline constexpr Duration kTimeScaleMax = seconds(600);
-inline constexpr u32 kTimeScaleMinGeneratorVersion = 14;
 inline constexpr const char* kInvalidTimeScaleMessage =
     "expected whole milliseconds from 10ms to 10m";
 constexpr bool is_valid_time_scale(Duration scale) {

@@ -67,9 +67,8 @@ struct SearchTuning {
   bool has_option_profiles = true;  // Whether System::apply_profile() has any effect.
   bool prefers_new_seeds = false;   // Set if coverage guides the search poorly.
   u32 runs_per_determinism_check = 64;
-  bool reruns_failures = false;            // Rerun each failure, to rule out nondeterminism.
-  u32 min_protocol_version_to_mutate = 0;  // Worlds with an older protocol version are not mutated.
-  u32 search_crash_probe_budget_ppm = 0;   // NodeSettings::crash_probe_budget_ppm in a hunt
+  bool reruns_failures = false;           // Rerun each failure, to rule out nondeterminism.
+  u32 search_crash_probe_budget_ppm = 0;  // NodeSettings::crash_probe_budget_ppm in a hunt
   u32 steps_per_work_unit = 1;
   u32 seeds_per_reduction = 24;  // seeds that the shrinker tries per world reduction
   u32 seeds_per_later_reduction = 3;

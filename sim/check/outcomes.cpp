@@ -22,7 +22,7 @@ constexpr auto kSkipReasonInfos = std::to_array<SkipReasonInfo>({
     {SkipReason::tampered,
      "The simulator had silently altered a node's state or rolled back its data directory."},
     {SkipReason::lost_value, "The only voter lost a value to corruption."},
-    {SkipReason::older_release, "A node ran a release that does not give this guarantee."},
+    {SkipReason::older_release, "A node ran an older version of the user's type."},
     {SkipReason::beyond_bounds,
      "The injected faults exceeded the fault model that the property assumes."},
     {SkipReason::no_majority, "Disk damage provably left the cluster without a majority."},

@@ -32,9 +32,9 @@ class OutcomeCounts {
 
   struct Row {
     std::string_view property;
-    u64 runs = 0;                 // runs in which the property was applicable
-    u64 checked_runs = 0;         // runs in which the property was checked
-    u64 min_checked_percent = 0;  // minimum share that a swarm with the newest generator must check
+    u64 runs = 0;                  // runs in which the property was applicable
+    u64 checked_runs = 0;          // runs in which the property was checked
+    u64 min_checked_percent = 0;   // minimum share that a swarm must check
     std::string other_outcomes{};  // e.g. "damaged_disk=12 no_case=3"
   };
   [[nodiscard]] Row row(std::size_t index) const;

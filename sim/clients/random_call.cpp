@@ -13,10 +13,10 @@ struct CommandSyntax {
   std::vector<kv::Argument> arguments;
 };
 
-// The original SET syntax, kept so that older generator versions produce the same commands.
-constexpr std::string_view kOriginalSetSynopsis =
+// CommandSet::client has no expiry, so that every key's value stays known.
+constexpr std::string_view kSetSynopsisWithoutExpiry =
     "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
-bool needs_newer_protocol(const kv::CommandSpec& spec) {
+bool is_keyspace_command(const kv::CommandSpec& spec) {
   return kv::spec_of(spec.op).since >= kv::kExpiryMinVersion ||
          (spec.op_flags & kv::kHasExpiry) != 0 || spec.name == "touch";
 }
@@ -27,13 +27,12 @@ std::vector<CommandSyntax> command_syntaxes_for(CommandSet command_set) {
     const bool is_admin = (spec.flags & kv::kAdmin) != 0;
     if (kv::find_op(spec.op) == nullptr || is_admin != (command_set == CommandSet::admin)) continue;
     if (kv::is_transaction(spec.op) ||
-        (command_set == CommandSet::client && needs_newer_protocol(spec))) {
+        (command_set == CommandSet::client && is_keyspace_command(spec))) {
       continue;
     }
-    const bool uses_original_set_syntax = command_set == CommandSet::client && spec.name == "set";
+    const bool omits_expiry = command_set == CommandSet::client && spec.name == "set";
     syntaxes.push_back(
-        {spec.name,
-         kv::parse_synopsis(uses_original_set_syntax ? kOriginalSetSynopsis : spec.synopsis)});
+        {spec.name, kv::parse_synopsis(omits_expiry ? kSetSynopsisWithoutExpiry : spec.synopsis)});
   }
   return syntaxes;
 }
@@ -78,8 +77,6 @@ void draw_command_from_syntax(Prng& prng, u64 repeats_max,
       }
     }
   }
-  // KEEPTTL has no effect in protocol version 4, so omit it.
-  if (command_set == CommandSet::client && words.back() == "KEEPTTL") words.pop_back();
 }
 
 }  // namespace snowflk::sim

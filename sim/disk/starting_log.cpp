@@ -46,6 +46,7 @@ void preload_directory(NodeId node, const StartingLog& start, const WorldOptions
   store.batch_bytes_max = options.node.batch_bytes_max;
   store.cache_bytes = options.node.value_cache_bytes;
   store.bootstrap = true;
+  store.first_format = node::meta_format_of(lowest_initial_version(options));
   store.segment_per_entry = options.node.compacts_on_request;
   const bitcask::ImageLog log{.term = start.term,
                               .vote = start.voted_for,

@@ -161,10 +161,7 @@ HuntPlanner::Plan HuntPlanner::plan() {
     SNOWFLK_ASSERT(seed_method->name == kSeedMethod);
     const auto seed = static_cast<u32>(prng_.next());
     const auto scale = static_cast<u32>(target_.scope.time_scale.value / milliseconds(1).value);
-    return {{.nodes = method.nodes,
-             .seed = seed,
-             .generator = method.nodes->generator,
-             .time_scale_ms = scale},
+    return {{.nodes = method.nodes, .seed = seed, .time_scale_ms = scale},
             static_cast<std::size_t>(seed_method - methods_.begin())};
   }
   const CorpusEntry& parent = draw_parent(entries);

@@ -7,6 +7,7 @@
 
 #include "sim/base/log_uniform.hpp"
 #include "sim/base/system.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/swarm/fit.hpp"
 #include "sim/swarm/ranges.hpp"
@@ -16,9 +17,8 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-WorldOptions generate_world(u32 seed, u32 generator, const System& system,
-                            const machine::Type& type) {
-  return swarm_options(seed, generator, system.fixed_mode().value_or(Mode::swarm), type);
+WorldOptions generate_world(u32 seed, const System& system, const machine::Type& type) {
+  return swarm_options(seed, system.fixed_mode().value_or(Mode::swarm), type);
 }
 
 void resample_some_options(u32 number, WorldOptions& options) {
@@ -26,10 +26,8 @@ void resample_some_options(u32 number, WorldOptions& options) {
 }
 
 void crossover(u32 number, WorldOptions& options) {
-  swarm::copy_random_options(
-      number, {1, 3},
-      generate_world(number, Recipe::kDefaultCorpusGenerator, *options.system, *options.type),
-      options);
+  swarm::copy_random_options(number, {1, 3}, generate_world(number, *options.system, *options.type),
+                             options);
 }
 
 /// Disables about half of the faults, so that the cluster makes more progress.
@@ -74,7 +72,8 @@ void redeliver_during_partitions(u32 number, WorldOptions& options) {
   Prng prng = stream_of(number, 1, Stream::hunt);
   const Duration election = options.node.election_timeout_max;
   options = swarm::with_faults_disabled(options);
-  if (options.node.founders == 0) options.nodes = 3;  // Each partition then isolates one node.
+  if (options.node.initial_members == 0)
+    options.nodes = 3;  // Each partition then isolates one node.
   options.chaos = election * 10;
   NetworkOptions& network = options.network;
   network.straggler_ppm = static_cast<u32>(log_uniform(prng, kMillion / 2, kMillion));
@@ -121,9 +120,6 @@ std::span<const MutationOperator> mutation_operators() { return kMutationOperato
 
 std::string print(const Recipe& recipe) {
   std::string line = fmt::format("{}{}", recipe.nodes->letter, recipe.seed);
-  if (recipe.generator != Recipe::kDefaultCorpusGenerator) {
-    line += fmt::format(" g{}", recipe.generator);
-  }
   if (recipe.time_scale_ms != 0) line += fmt::format(" t{}", recipe.time_scale_ms);
   for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
   if (recipe.fault_phase_end_ms != 0) line += fmt::format(" e{}", recipe.fault_phase_end_ms);
@@ -133,7 +129,10 @@ std::string print(const Recipe& recipe) {
   return line;
 }
 
-std::optional<Recipe> parse_recipe(std::string_view line) {
+std::optional<Recipe> parse_recipe(std::string_view text) {
+  std::string line{text};
+  const std::size_t second_word = std::min(line.find(' '), line.size());
+  if ((line + ' ').compare(second_word, 5, " g14 ") == 0) line.erase(second_word, 4);
   std::string_view rest = line;
   Recipe recipe{.seed = take_number(rest)};
   for (const NodeKind* kind : kNodeKinds) {
@@ -143,9 +142,6 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     rest.remove_prefix(1);
     const char letter = rest.front();
     const u32 number = take_number(rest);
-    if (letter == 'g') {
-      recipe.generator = std::clamp(number, Recipe::kDefaultCorpusGenerator, kGeneratorVersion);
-    }
     if (letter == 't' && is_valid_time_scale(milliseconds(number))) recipe.time_scale_ms = number;
     if (letter == 'e') recipe.fault_phase_end_ms = number;
     if (letter == 'f') {
@@ -173,12 +169,10 @@ std::vector<const NodeKind*> node_kinds(
 
 WorldOptions options_of(const HuntTarget& target, const Recipe& recipe) {
   const System& system = system_of(target.user_code, recipe.nodes->mode);
-  WorldOptions options = generate_world(recipe.seed, recipe.generator, system, *target.type);
+  WorldOptions options = generate_world(recipe.seed, system, *target.type);
   system.adapt_generated_options(options, target.user_code);
   system.adopt(options, target.user_code);
-  const bool may_mutate = options.node.minor >= system.tuning().min_protocol_version_to_mutate;
   for (const auto& [letter, number] : recipe.changes) {
-    if (!may_mutate) break;
     const WorldOptions before = options;
     find_mutation(letter)->apply(number, options);
     swarm::fit_to_fault_model(before, options);
@@ -196,7 +190,8 @@ WorldOptions options_of(const HuntTarget& target, const Recipe& recipe) {
 std::string scenario_text(const HuntTarget& target, const Recipe& recipe) {
   const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
   const std::string scenario_skeleton =
-      fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);
+      fmt::format(R"({{"format": {}, "story": "A hunt has found this world: {}."{}}})",
+                  scenario::kScenarioFormat, print(recipe), forks);
   return write_with_options(
       scenario::parse(scenario_skeleton, *target.type, target.user_code).value(),
       options_of(target, recipe));

@@ -1,5 +1,5 @@
-// A recipe reproduces one world of a hunt: a seed, a generator version, option mutations and fork
-// points. It is one line in a corpus file, such as "w4711 g14 r12 d0 e1500 f830.7.2".
+// A recipe reproduces one world of a hunt: a seed, option mutations and fork points.
+// It is one line in a corpus file, such as "w4711 r12 d0 e1500 f830.7.2".
 #pragma once
 
 #include <array>
@@ -39,20 +39,15 @@ struct NodeKind {
   std::string_view name;  // the name accepted by --without
   bool is_raft_only;      // the value of "protocol" in the JSON summary
   Mode mode;
-  u32 generator;  // generator version for fresh seeds
 };
-inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm, kGeneratorVersion};
-/// Raft-only nodes stay on generator version 13, because later versions add only storage faults.
-inline constexpr NodeKind kRaftOnlyNodes{'p', "protocol", true, Mode::protocol, 13};
+inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm};
+inline constexpr NodeKind kRaftOnlyNodes{'p', "protocol", true, Mode::protocol};
 inline constexpr std::array kNodeKinds{&kFullNodes, &kRaftOnlyNodes};
 
 struct Recipe {
   static constexpr std::size_t kMutationsOrForksMax = 24;  // limit on mutations, and on fork points
-  /// The world generator version to use if a corpus line has no version field, such as "g14".
-  static constexpr u32 kDefaultCorpusGenerator = 13;
   const NodeKind* nodes = &kFullNodes;
   u32 seed = 0;
-  u32 generator = kDefaultCorpusGenerator;
   u32 time_scale_ms = 0;  // 0 selects the default time scale
   std::vector<OptionMutation> changes{};
   u32 fault_phase_end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
@@ -63,7 +58,8 @@ struct Recipe {
 };
 
 std::string print(const Recipe& recipe);
-/// The inverse of `print()`. Returns nullopt for any other text.
+/// The inverse of `print()`, but skips the generator version in a line of release 0.4, "g14".
+/// Returns nullopt for any other text.
 std::optional<Recipe> parse_recipe(std::string_view line);
 
 /// The kinds that can run `target` and are not named in `disabled_features`. The first is the main

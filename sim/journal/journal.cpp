@@ -7,58 +7,21 @@
 namespace snowflk::sim::journal {
 namespace {
 
-/// The options that every journal has. The replicated type is not stored: the program supplies it.
-template <class Archive>
-void serialize_options(Archive& archive, node::Options& options) {
-  const auto serialize_all = [&](auto&... each) { (serialize(archive, each), ...); };
-  // A server always uses the default bounds, but the format still stores three of them here.
-  NodeBounds& bounds = options.bounds;
-  auto entries = static_cast<u32>(bounds.entries_per_message_max);
-  auto applies_per_step = static_cast<u32>(bounds.applies_per_step_max);
-  serialize_all(options.cluster, options.self, options.voters, options.bootstrap,
-                options.election_timeout_min, options.election_timeout_max,
-                options.heartbeat_interval, options.park_timeout, options.request_timeout, entries,
-                options.segment_bytes, options.batch_bytes_max, options.value_cache_bytes,
-                applies_per_step, bounds.reply_bytes_per_step_max, options.check_quorum,
-                options.leader_stickiness, options.always_sends_handshake, options.version,
-                options.first_version, options.check_expensive_invariants, options.compacts);
-  bounds.entries_per_message_max = entries;
-  bounds.applies_per_step_max = applies_per_step;
-}
-
+/// The replicated type is stored only as a description: the program supplies it.
 template <class Archive>
 void serialize_header(Archive& archive, JournalHeader& head) {
-  serialize(archive, head.build);
-  serialize(archive, head.type);
-  serialize_options(archive, head.options);
-  serialize(archive, head.starts_at_boot);
-  if constexpr (Archive::kIsLoading) {  // Headers written by older builds end here.
-    head.options.repairs = head.options.reserves = head.options.copies_hints = false;
-    head.options.agrees_on_time = head.options.records_log_end = false;
-    if (archive.at_end()) return;
-  }
-  serialize(archive, head.options.repairs);
-  serialize(archive, head.options.reserves);
-  serialize(archive, head.options.scrub_interval);
-  if (archive.at_end()) return;
-  serialize(archive, head.options.copies_hints);
-  if (archive.at_end()) return;
-  serialize(archive, head.options.clears_suspected_divergence);
-  if (archive.at_end()) return;
-  serialize(archive, head.options.joins);
-  serialize(archive, head.options.leases);
-  serialize(archive, head.options.drift_ppm_max);
-  if (archive.at_end()) return;
-  serialize(archive, head.options.agrees_on_time);
-  if (archive.at_end()) return;
-  serialize(archive, head.options.joint_changes);
-  auto bounds = static_cast<u32>(kBoundRows.size());
-  serialize(archive, bounds);
-  for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
-    serialize(archive, head.options.bounds.*kBoundRows[at].field.member);
-  }
-  if (archive.at_end()) return;
-  serialize(archive, head.options.records_log_end);
+  const auto serialize_all = [&](auto&... each) { (serialize(archive, each), ...); };
+  node::Options& options = head.options;
+  serialize_all(
+      head.build, head.type, head.starts_at_boot, options.cluster, options.self, options.voters,
+      options.joins, options.bootstrap, options.clears_suspected_divergence,
+      options.election_timeout_min, options.election_timeout_max, options.heartbeat_interval,
+      options.park_timeout, options.scrub_interval, options.request_timeout, options.segment_bytes,
+      options.batch_bytes_max, options.value_cache_bytes, options.leases, options.drift_ppm_max,
+      options.check_quorum, options.leader_stickiness, options.joint_changes, options.version,
+      options.always_sends_handshake, options.first_version, options.compacts, options.reserves,
+      options.check_expensive_invariants);
+  for (const BoundRow& row : kBoundRows) serialize(archive, options.bounds.*row.field.member);
 }
 
 // Serializes each input type by naming its fields, since inputs have no member lists. When loading,
@@ -85,9 +48,7 @@ struct InputSerializer {
   void operator()(node::PeerUp& input) { serialize_all(input.peer, input.epoch); }
   void operator()(node::PeerDown& input) { serialize_all(input.peer, input.epoch); }
   void operator()(node::ClientRequest& input) {
-    serialize_all(input.client, input.request, input.command);
-    if (archive.at_end()) return;  // Records written by older builds end here.
-    serialize_all(input.more_requests_follow);
+    serialize_all(input.client, input.request, input.command, input.more_requests_follow);
   }
   void operator()(node::ClientGone& input) { serialize_all(input.client); }
   void operator()(node::DiskDone& input) { serialize_all(input.lane, input.up_to); }
@@ -148,6 +109,9 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   auto read = std::make_shared<ParsedJournal>();
   read->file_ = std::move(file);
   Bytes rest = as_bytes(std::string_view{read->file_});
+  if (read->file_.starts_with("snwfjrn1")) {
+    return std::unexpected{"snowflk 0.4 or earlier wrote this journal, and only it can replay it"};
+  }
   if (!read->file_.starts_with(kJournalMagic)) return std::unexpected{"not a snowflk journal file"};
   rest = rest.subspan(kJournalMagic.size());
   std::vector<Bytes> records;

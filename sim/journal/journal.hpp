@@ -19,7 +19,7 @@
 
 namespace snowflk::sim::journal {
 
-inline constexpr std::string_view kJournalMagic = "snwfjrn1";
+inline constexpr std::string_view kJournalMagic = "snwfjrn2";
 inline constexpr std::size_t kJournalRecordHeaderBytes = 8;
 
 struct JournalHeader {

@@ -38,7 +38,6 @@ class Saver {
     return count;
   }
   /// Always false. Exists so that code shared with `Loader` can test for the end of the input.
-  static bool at_end() { return false; }
 
  private:
   std::vector<std::byte>& out_;
@@ -207,7 +206,7 @@ void serialize_members(Archive& archive, T& value) {
         // Options are normally skipped, but these two are only set when the node boots.
         if constexpr (std::is_same_v<Member, bitcask::StoreOptions>) {
           serialize(archive, const_cast<u64&>(member.entropy));
-          serialize(archive, const_cast<std::optional<u64>&>(member.directory));
+          serialize(archive, const_cast<u64&>(member.directory));
         }
       };
       (each(std::bool_constant<kList[kAt].is_state>{}, members), ...);

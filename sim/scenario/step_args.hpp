@@ -32,7 +32,7 @@ struct ReseedArgs {
   u64 seed = 0;
 };
 
-/// Arguments of "propose", "call", "change", "transfer" and "give_up".
+/// Arguments of "propose", "call", "change", "transfer" and "disconnect_client".
 struct RequestArgs {
   std::vector<std::string> command = {};
   std::string name = {};  // the name by which later steps refer to the request
@@ -78,7 +78,7 @@ struct CrashArgs {
   std::string unsynced = {};
   std::string keep = {};
   std::string in_flight_lane = {};
-  i64 version = 0;
+  u64 version = 0;
 };
 
 struct RestartArgs {

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include "sim/state/released_names.hpp"
 
 namespace snowflk::sim::state {
 namespace {
@@ -48,7 +47,7 @@ void Visitor::add_line(i64 number) { add_line(fmt::format_int{number}.c_str()); 
 void Visitor::enter_member(std::string_view name) {
   path_lengths_.push_back(path_.size());
   if (!path_.empty()) path_ += '.';
-  path_ += released_name(name);
+  path_ += name;
 }
 
 void Visitor::enter_element(std::size_t index) {

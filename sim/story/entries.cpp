@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/releases.hpp"
 #include "sim/base/text/command_text.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
@@ -55,7 +54,7 @@ std::string describe_log_entry(const Actor& actor, LogIndex index) {
   if (kind == raft::EntryKind::no_op) return "no-op";
   if (kind == raft::EntryKind::configuration) return "configuration";
   if (const u16 version = raft::version_of(kind); version != 0) {
-    return fmt::format("use {}", release_text(version));
+    return fmt::format("use protocol version {}", version);
   }
   return format_payload(actor.source->options().type, actor.source->command_at(*actor.disk, index));
 }

@@ -10,7 +10,6 @@
 #include "core/machine/reply.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
-#include "sim/base/releases.hpp"
 #include "sim/base/step_view.hpp"
 #include "sim/base/text/command_text.hpp"
 #include "sim/base/text/configuration_text.hpp"
@@ -232,7 +231,7 @@ std::string describe_node_event(const node::NodeEvent& event, const Actor& actor
                                n(e.by));
           },
           [](const node::VersionActivated& e) {
-            return fmt::format("starts to use the features of {}", release_text(e.version));
+            return fmt::format("starts to use protocol version {}", e.version);
           },
           [](const node::MemberTooOld& e) {
             return fmt::format("refuses {}, whose version is too old for the cluster", n(e.member));
@@ -330,10 +329,7 @@ std::string describe_sector_fault(const SectorFaultInjected& e) {
 }
 
 std::string describe_upgrade(const NodeUpgraded& e) {
-  if (e.version == 0) return "is killed; it will start with this build's version";
-  const i64 distance = e.version < 0 ? -e.version : e.version;
-  return fmt::format("is killed; it will start {} {} {} this build", distance,
-                     distance == 1 ? "version" : "versions", e.version < 0 ? "behind" : "ahead of");
+  return fmt::format("is killed; it will start with protocol version {}", e.version);
 }
 
 std::string describe_disk_error(const DiskOpFinished& op) {

@@ -2,7 +2,6 @@
 #include <array>
 
 #include "sim/base/log_uniform.hpp"
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/swarm/fit.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -22,7 +21,7 @@ void restart_under_load(Prng prng, WorldOptions& options) {
   options.workload.value_bytes = 16;
   options.workload.pipeline = static_cast<u32>(log_uniform(prng, 1, 16));
   options.workload.think_mean = milliseconds(20) * options.workload.pipeline;
-  options.node.parked_requests_max = kDefaultNodeLimits.parked_requests_max;
+  options.node.parked_requests_max = kProductionBounds.parked_requests_max;
 }
 
 /// Only a snapshot frees space on a full disk, and here each holds much state: the long replies of
@@ -33,10 +32,10 @@ void fill_disks_with_large_state(Prng prng, WorldOptions& options) {
   options.disk.capacity_bytes = log_uniform(prng, 1'400 << 10, 2'400 << 10);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 8 << 10;
-  options.node.session_bytes_max = kDefaultNodeLimits.session_bytes_max;
-  options.node.sessions_max = kDefaultNodeLimits.sessions_max;
-  options.node.changed_keys_max = kDefaultNodeLimits.changed_keys_max;
-  options.node.inline_state_bytes_max = kDefaultNodeLimits.inline_state_bytes_max;
+  options.node.session_bytes_max = kProductionBounds.session_bytes_max;
+  options.node.sessions_max = kProductionBounds.sessions_max;
+  options.node.changed_keys_max = kProductionBounds.changed_keys_max;
+  options.node.inline_state_bytes_max = kProductionBounds.inline_state_bytes_max;
   WorkloadOptions& workload = options.workload;
   if (prng.chance({1, 2})) {
     workload = {.clients = 8, .operations = 300, .session_ppm = kMillion};
@@ -115,7 +114,6 @@ void compute_values_on_slow_disks(Prng prng, WorldOptions& options) {
   options.node.batches_requests = prng.chance({1, 2});
   // Without delays, the commands of a pipeline arrive together.
   if (options.node.batches_requests) options.network.delay_min = options.network.delay_mean = {};
-  options.node.reserves = prng.chance({1, 2});
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = log_uniform(prng, 512, 16 << 10);
   FaultOptions& faults = options.faults;
@@ -152,12 +150,11 @@ constexpr std::array kCombinations{restart_under_load,
 
 void draw_feature_combination(GeneratorState& state) {
   if (!state.sample_enabled()) return;
-  Prng prng = state.private_random_stream(2);
+  Prng& prng = state.prng;
   WorldOptions& options = state.options;
   clear_for_profile(options);
   options.nodes = 3;
-  options.node.founders = 0;
-  options.node.compacts = options.node.repairs = true;
+  options.node.initial_members = 0;
   options.converge_within = seconds(30);
   const auto profile = kCombinations[prng.below(kCombinations.size())];
   profile(Prng{prng.next(), 0, 0}, options);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/base/system.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
@@ -15,9 +14,7 @@ void constrain_storage_options(WorldOptions& options) {
   DiskOptions& disk = options.disk;
   node.segment_bytes -= node.segment_bytes % bitcask::kBlockBytes;
   node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
-  node.reserves = node.reserves && node.compacts;
   if (disk.weak_nodes == 0) disk.weak_capacity_bytes = 0;
-  if (!node.reserves) disk.capacity_bytes = disk.weak_capacity_bytes = 0;
 }
 
 void constrain_client_options(WorldOptions& options) {
@@ -42,8 +39,7 @@ void constrain_client_options(WorldOptions& options) {
   if (workload.keyspace_ppm != 0) {
     workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
   }
-  if (i64{options.node.minor} + first_version(options) < 6) workload.exec_ro_ppm = 0;
-  if (options.nodes == 1) options.node.session_bytes_max = kDefaultNodeLimits.session_bytes_max;
+  if (options.nodes == 1) options.node.session_bytes_max = kProductionBounds.session_bytes_max;
 }
 
 }  // namespace
@@ -60,22 +56,16 @@ void fit_to_fault_model(const WorldOptions& unmutated, WorldOptions& options) {
   if (options.nodes == 1 && !corrupts_sole_node(unmutated)) faults.corruptible_nodes_max = 0;
   faults.corruptible_nodes_max = std::min(faults.corruptible_nodes_max, options.nodes);
   faults.stop_one_by_one = false;
-  node.founders = std::min(node.founders, options.nodes);
+  node.initial_members = std::min(node.initial_members, options.nodes);
   node.leader_stickiness = node.leader_stickiness && node.check_quorum;
   const bool has_drift_changes = faults.drift_change_every != Duration{0};
   node.lease_drift_ppm = std::max(
       node.lease_drift_ppm, has_drift_changes ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
   options.system->repair_mutated_options(unmutated, options);
-  // Reset the timeout, or `enforce_fault_model()` would add the divergence detection time twice.
-  if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
   GeneratorState state;
   state.options = options;
   enforce_fault_model(state);
-  constrain_state_size_limit(state);
   options = state.options;
-  if (options.versions.size() > initial_member_count(options)) {
-    options.versions.resize(initial_member_count(options));
-  }
   constrain_storage_options(options);
   constrain_client_options(options);
 }

@@ -11,8 +11,7 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-/// Keeps each fault with probability `keep_probability`. Do not change the lists: each entry
-/// consumes one random number.
+/// Keeps each fault with probability `keep_probability`.
 void disable_random_faults(Prng& prng, Ratio keep_probability, WorldOptions& options) {
   const auto maybe_disable = [&](auto& fault) {
     if (!prng.chance(keep_probability)) fault = {};
@@ -47,10 +46,9 @@ void disable_random_faults(Prng& prng, Ratio keep_probability, WorldOptions& opt
 
 /// Applies a random profile, unless the cluster is too small to tolerate a failed node.
 void apply_random_profile(Prng& prng, GeneratorState& state) {
-  const std::span<const StressProfileSpec> profiles = profiles_of(state.generator);
+  const std::span<const StressProfileSpec> profiles = stress_profiles();
   StressProfileSpec picked_profile = profiles[prng.below(profiles.size())];
-  if (picked_profile.acceptance_probability != kAlwaysChosen &&
-      !chance_from_high_values(prng, picked_profile.acceptance_probability)) {
+  if (!prng.chance(picked_profile.acceptance_probability)) {
     picked_profile = profiles[prng.below(profiles.size())];
   }
   const Prng private_prng{prng.next(), 0, 0};
@@ -110,13 +108,7 @@ void draw_exclusive_profile(GeneratorState& state) {
 
 void apply_exclusive_profile(GeneratorState& state) {
   clear_for_profile(state.options);
-  Prng prng = state.prng;  // A copy, so that the shared stream does not advance.
-  apply_random_profile(prng, state);
-  if (first_version(state.options) < 0 && prng.chance({1, 2})) {
-    state.options.node.minor = kOldestProtocolVersion;
-    // Protocol version 3 cannot exchange data directory ids at bootstrap.
-    state.options.node.introductions = false;
-  }
+  apply_random_profile(state.prng, state);
 }
 
 void draw_mixed_profiles(GeneratorState& state) {
@@ -136,29 +128,6 @@ void apply_mixed_profiles(GeneratorState& state) {
     apply_exclusive_profile(state);
     return;
   }
-}
-
-/// May replace all faults with one of the profiles of generator version 8.
-void draw_generator_v8_profile(GeneratorState& state) {
-  WorldOptions& options = state.options;
-  const u64 seed = options.seed;
-  const u64 profile_index =
-      stream_of(seed, 0, Stream::swarm_profile_choice).below(state.probability.denominator);
-  if (profile_index >= state.probability.numerator || options.nodes < 3) return;
-  clear_for_profile(options);
-  profiles_of(8)[profile_index].profile(stream_of(seed, 1, Stream::swarm_profile_choice), options);
-}
-
-/// May replace all faults with one of the profiles that need the server's storage features.
-void draw_storage_profile(GeneratorState& state) {
-  WorldOptions& options = state.options;
-  NodeSettings& node = options.node;
-  const u64 profile_index = state.prng.below(state.probability.denominator);
-  if (profile_index >= state.probability.numerator || options.nodes < 3) return;
-  clear_for_profile(options);
-  node.compacts = node.repairs = node.reserves = node.copies_hints = true;
-  profiles_of(9).last(state.probability.numerator)[profile_index].profile(
-      state.private_random_stream(1), options);
 }
 
 WorldOptions with_faults_disabled(WorldOptions options) {
@@ -187,7 +156,7 @@ void draw_options_from_ranges(GeneratorState& state) {
 /// small segments lead to snapshots, merges and installs.
 void draw_long_waits(GeneratorState& state) {
   if (!state.sample_enabled()) return;
-  Prng prng = state.private_random_stream(1);
+  Prng& prng = state.prng;
   WorldOptions& options = state.options;
   options.disk.slow_read_ppm = static_cast<u32>(log_uniform(prng, 2'000, 50'000));
   options.disk.slow_read_delay_max = log_uniform(prng, seconds(1), seconds(4));

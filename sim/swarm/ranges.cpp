@@ -24,16 +24,16 @@ constexpr Ratio kOffHalfTheTime{1, 2};
 constexpr Range kRanges[] = {
     {"loss_ppm", 1'000, 300'000, kOffHalfTheTime},
     {"duplicate_ppm", 1'000, 200'000, kOffHalfTheTime},
-    {"tail_ppm", 100, 2'000, kOffHalfTheTime},
-    {"flip_ppm", 100, 1'000, kOffHalfTheTime},
+    {"tail_ppm", 1'000, 20'000, kOffHalfTheTime},
+    {"flip_ppm", 1'000, 10'000, kOffHalfTheTime},
     {"delay_min_ns", 20 * kUs, 30 * kMs},
     {"delay_mean_ns", 50 * kUs, 50 * kMs},
     {"bytes_per_second", 32'000, 1'000'000, kOffHalfTheTime},
-    {"queue_max", 2, 16, kOffHalfTheTime},
+    {"queue_max", 2, 6, kOffHalfTheTime},
     {"straggler_ppm", 2'000, 100'000, kOffHalfTheTime},
     {"straggler_delay_ns", 50 * kMs, 4'000 * kMs},
-    {"late_answer_delay_ns", 20 * kMs, 1'000 * kMs},
-    {"impossible_ppm", 500, 20'000, kOffHalfTheTime},
+    {"late_reply_delay_ns", 20 * kMs, 1'000 * kMs},
+    {"forged_ppm", 500, 20'000, kOffHalfTheTime},
 
     {"write_mean_ns", 5 * kUs, 5 * kMs},
     {"sync_mean_ns", 100 * kUs, 25 * kMs},
@@ -58,12 +58,12 @@ constexpr Range kRanges[] = {
     {"cut_mean_ns", 50 * kMs, 4'000 * kMs},
     {"stall_mean_ns", 20 * kMs, 1'500 * kMs},
     {"disk_full_mean_ns", 20 * kMs, 4'000 * kMs},
-    {"relapse_mean_ns", 2 * kMs, 500 * kMs},
+    {"crash_loop_uptime_mean_ns", 2 * kMs, 500 * kMs},
     {"wrong_members_ppm", 10'000, 100'000, kOffHalfTheTime},
-    {"rot_nodes_max", 1, 4, kOffHalfTheTime},
-    {"left_out_max", 1, 4, kOffHalfTheTime},
+    {"corruptible_nodes_max", 1, 4, kOffHalfTheTime},
+    {"permanent_faults_max", 1, 4, kOffHalfTheTime},
     {"io_error_every_ns", 100 * kMs, 4'000 * kMs, kOffHalfTheTime},
-    {"aimed_every_ns", 50 * kMs, 2'000 * kMs, kOffHalfTheTime},
+    {"targeted_fault_every_ns", 50 * kMs, 2'000 * kMs, kOffHalfTheTime},
     {"command_every_ns", 50 * kMs, 2'000 * kMs, kOffHalfTheTime},
     {"transfer_every_ns", 100 * kMs, 4'000 * kMs, kOffHalfTheTime},
 
@@ -72,14 +72,14 @@ constexpr Range kRanges[] = {
     {"keys", 1, 512},
     {"value_bytes", 1, 16'000},
     {"think_mean_ns", kMs, 200 * kMs},
-    {"patience_ns", 100 * kMs, 4'000 * kMs},
+    {"timeout_ns", 100 * kMs, 4'000 * kMs},
     {"empty_ppm", 10'000, 200'000, kOffHalfTheTime},
     {"long_value_bytes", 4 << 10, 256 << 10, kOffHalfTheTime},
     {"pipeline", 1, 64},
     {"readers", 1, 8, kOffHalfTheTime},
     {"exec_ro_ppm", 20'000, 250'000, kOffHalfTheTime},
     {"edge_ppm", 20'000, 500'000, kOffHalfTheTime},
-    {"favourites", 1 << 16, 1 << 17, kOffHalfTheTime},
+    {"command_bias_seed", 1 << 16, 1 << 17, kOffHalfTheTime},
 
     {"election_timeout_min_ns", 150 * kMs, 600 * kMs},
     {"election_timeout_max_ns", 200 * kMs, 1'200 * kMs},
@@ -98,18 +98,17 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "lying_sync_ppm",
                                                   "roll_back_every_ns",
                                                   "diverge_every_ns",
-                                                  "change_every_ns",
-                                                  "founders",
+                                                  "membership_change_every_ns",
+                                                  "initial_members",
                                                   "stop_one_by_one",
-                                                  "spares_new_cluster",
+                                                  "waits_for_bootstrap",
                                                   "compacts_on_request",
-                                                  "agrees_on_time",
                                                   "tick_ns",
-                                                  "power_trials_ppm",
-                                                  "connection_trial",
+                                                  "crash_probe_budget_ppm",
+                                                  "connection_probe",
                                                   "colliding_keys",
                                                   "isolated_get_duplicates",
-                                                  "records_log_end"};
+                                                  "bootstraps"};
 
 /// An option's name and its value, converted to an integer.
 struct Option {
@@ -137,19 +136,9 @@ std::vector<Option> flatten_options(const WorldOptions& options) {
   return flat_options;
 }
 
-/// Returns true for the interval option of a fault class that is newer than these ranges.
-/// Resampling it would change the worlds of released generator versions.
-bool is_fault_exempt_from_resampling(std::string_view option) {
-  return std::ranges::any_of(kFaultClassSpecs, [&](const FaultClassSpec& row) {
-    return row.kind >= FaultClass::damaged_range &&
-           option == std::string{name_of(row.kind)} + "_every_ns";
-  });
-}
-
 std::optional<Range> range_of(const Option& option) {
   const std::string_view name = option.name;
   if (std::ranges::count(kDependentOptions, name) != 0) return std::nullopt;
-  if (is_fault_exempt_from_resampling(name)) return std::nullopt;
   for (const Range& range : kRanges) {
     if (range.option == name) return range;
   }

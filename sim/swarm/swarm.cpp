@@ -2,17 +2,15 @@
 
 #include <algorithm>
 
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/swarm/modes/modes.hpp"
 #include "sim/swarm/table.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-/// Sets up rolling upgrades of a user-defined state machine, which need protocol version 5. Nodes
-/// usually start on an older version, and restart often enough that some also downgrade.
+/// Sets up rolling upgrades of a user-defined state machine. Nodes usually start on an older
+/// version, and restart often enough that some also downgrade.
 void enable_state_machine_upgrades(u64 seed, WorldOptions& options) {
-  options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kMinProtocolVersion);
   options.versions.clear();
   options.faults.upgrade_every = Duration{0};
   Prng prng = stream_of(seed, 0, Stream::swarm_type_versions);
@@ -28,23 +26,18 @@ void enable_state_machine_upgrades(u64 seed, WorldOptions& options) {
 
 }  // namespace
 
-bool generator_supports(u32 generator, Mode mode) {
-  return row_of(mode).min_generator_version <= generator && generator <= kGeneratorVersion;
-}
-
-WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Type& type) {
-  SNOWFLK_ASSERT(generator_supports(generator, mode));
+WorldOptions swarm_options(u64 seed, Mode mode, const machine::Type& type) {
   WorldOptions options;
   options.seed = seed;
   options.type = &type;
   options.system = &row_of(mode).system();
-  apply_pinned_node_limits(options.node);
+  options.node.bootstraps = options.system == &full_system();
   switch (mode) {
-    case Mode::lite: swarm::draw_lite_mode_world(generator, options); break;
-    case Mode::swarm: swarm::run_generator_steps(generator, options); break;
+    case Mode::lite: swarm::draw_lite_mode_world(options); break;
+    case Mode::swarm: swarm::run_generator_steps(options); break;
     case Mode::beyond:
-      swarm::run_generator_steps(generator, options);
-      swarm::draw_beyond_fault_model(generator, options);
+      swarm::run_generator_steps(options);
+      swarm::draw_beyond_fault_model(options);
       break;
     case Mode::protocol:
     default: swarm::draw_raft_only_world(options); break;

@@ -13,12 +13,9 @@
 
 namespace snowflk::sim {
 
-/// Returns true if generator version `generator` supports `mode`.
-bool generator_supports(u32 generator, Mode mode);
-
-/// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:
-/// generator_supports(generator, mode).
-WorldOptions swarm_options(u64 seed, u32 generator = kGeneratorVersion, Mode mode = Mode::swarm,
+/// Returns valid options. Equal arguments give equal options in one build; a saved failure
+/// therefore spells out its world.
+WorldOptions swarm_options(u64 seed, Mode mode = Mode::swarm,
                            const machine::Type& type = kv::key_value_type());
 
 }  // namespace snowflk::sim

@@ -15,7 +15,7 @@ struct NodeSummary {
   NodeId node;
   std::string_view standing;  // role or state, such as "leader" or "down"
   u32 starts = 0;             // how often the node has started
-  i64 version = 0;            // protocol version, relative to the world's default
+  u16 version = 0;            // the highest protocol version that the node offers
   Term term;
   NodeId vote;
   NodeId leader;  // the leader that this node knows

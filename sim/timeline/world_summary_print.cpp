@@ -36,8 +36,8 @@ void append_nodes(std::string& out, const WorldSummary& summary) {
     out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", name_of(node.node),
                        node.standing, node.term.value, name_of(node.vote), name_of(node.leader),
                        log_text(node), node.commit.value, node.applied.value, node.durable.value);
-    if (node.version != 0) {
-      out += fmt::format("       version {:+} (releases ahead of node.release)\n", node.version);
+    if (node.version != wire::kProtocolVersion) {
+      out += fmt::format("       protocol version {} (the previous release)\n", node.version);
     }
     if (!node.refuses.empty()) out += fmt::format("       refuses to serve: {}\n", node.refuses);
     if (node.snapshot != LogIndex{}) {

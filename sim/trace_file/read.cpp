@@ -69,18 +69,15 @@ std::expected<Identity, std::string> parse_header(std::string_view line,
                                        schema->substr(0, 40), expected_schema));
   }
   const auto build = string_field(object, "build");
-  const auto generator = number_field(object, "generator");
   const auto scenario = string_field(object, "scenario");
   const auto text = string_field(object, "scenario_text");
   const auto hash = hex_field(object, "scenario_hash");
   const auto seed = number_field(object, "seed");
-  if (!build || !generator || !scenario || !text || !hash || !seed || *generator > UINT32_MAX) {
+  if (!build || !scenario || !text || !hash || !seed) {
     return std::unexpected(
-        "the first line lacks one of build, generator, scenario, "
-        "scenario_text, scenario_hash, seed");
+        "the first line lacks one of build, scenario, scenario_text, scenario_hash, seed");
   }
   return Identity{.build = *build,
-                  .generator = static_cast<u32>(*generator),
                   .scenario = *scenario,
                   .scenario_text = *text,
                   .scenario_hash = *hash,

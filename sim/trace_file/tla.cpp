@@ -94,7 +94,6 @@ TlaWriter::TlaWriter(std::string& out, const Identity& identity, u32 servers)
   json.end_array()
       .member("scenario", identity.scenario)
       .member("seed", identity.seed)
-      .member("generator", identity.generator)
       .member("build", identity.build)
       .end_object();
   *out_ += '\n';

@@ -22,7 +22,6 @@ inline constexpr std::string_view kSchema = "snowflk.trace/1";
 /// Identifies a run. Traces with equal identities have identical lines.
 struct Identity {
   std::string build;
-  u32 generator = 0;
   std::string scenario;       // name of the scenario file
   std::string scenario_text;  // contents of the scenario file
   u64 scenario_hash = 0;

@@ -135,7 +135,6 @@ void append_header(std::string& out, const Identity& identity, const WorldOption
   json.begin_object()
       .member("schema", schema)
       .member("build", identity.build)
-      .member("generator", identity.generator)
       .member("scenario", identity.scenario)
       .member("scenario_hash", fmt::format("{:016x}", identity.scenario_hash))
       .member("seed", identity.seed)

@@ -28,7 +28,6 @@ class WorldDriver {
   /// Fires any crash trigger for this effect. Returns true if the crash precedes the effect. Once a
   /// trigger has fired, the step's remaining effects are dropped.
   bool crashes_before(std::string_view effect);
-  void send_future_frame(const node::Send& send);
   [[nodiscard]] bool is_crashing() const { return world_.supervisor().crash_is_triggered(); }
 
   World& world_;
@@ -58,28 +57,7 @@ void WorldDriver::perform(const bitcask::DiskRead& read) {
   host_.disk.issue(read, world_.schedule(), host_.starts, world_.current());
 }
 
-// A node with a newer version periodically sends a frame type that older nodes do not know. The
-// period is fixed, not random, so that replaying a recorded schedule produces the same frames.
-void WorldDriver::send_future_frame(const node::Send& send) {
-  host_.frames_sent += 1;
-  if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
-  if (crashes_before(kUnknownMessageType)) return;
-  std::vector<std::byte> frame;
-  // Make each frame unique, because replay identifies recorded frames by content.
-  const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
-  const node::Options& sender_options = host_.node->options();
-  append_future_frame({.cluster = sender_options.cluster,
-                       .self = sender_options.self,
-                       .minor = sender_options.version},
-                      host_.version, number, frame);
-  node::Send future_frame = send;
-  future_frame.frame = frame;
-  world_.links().send(host_.id, future_frame, world_.event_context());
-}
-
 void WorldDriver::perform(const node::Send& send) {
-  if (is_crashing()) return;
-  if (host_.version > 0) send_future_frame(send);
   if (is_crashing()) return;
   if (!world_.supervisor().crash_triggers().empty() && crashes_before(frame_name(send.frame))) {
     return;

@@ -1,19 +1,18 @@
 #include "sim/world/frames.hpp"
 
 #include "sim/base/forged_messages.hpp"
-#include "sim/base/versions.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-/// To test upgrades, a node can pretend to run a future version that has extra dummy frame types.
-/// Returns true if `message` has such a type and the host's pretended version knows it. This build
-/// cannot parse the frame, so the simulator drops it on the node's behalf.
-bool is_known_future_frame(const Host& host, const Message& message) {
-  if (host.version <= 0 || message.damaged) return false;
-  const i64 version = version_introducing_frame(wire::kProtocolVersion, message.bytes);
-  return version > 0 && version <= host.version;
+/// Whether protocol `version` has the type of this frame.
+bool knows_frame_type(u16 version, Bytes frame) {
+  const auto kind = wire::frame_kind(frame);
+  u16 since = UINT16_MAX;
+  const auto read_version = [&]<class T>(std::type_identity<T>) { since = wire::kMinVersionOf<T>; };
+  if (kind) wire::visit_frame_kind(*kind, read_version);
+  return since <= version;
 }
 
 void deliver_frame(World& world, Host& host, Message& message, StepRecord& record) {
@@ -29,15 +28,13 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
     bytes = world.buffers().forged;
   }
   if (!frame.damaged) {
-    // Look up the frame type only if the sender runs a different version.
-    frame.ahead = version_of_sender(world.options().node.minor, bytes) - host.version;
+    // Look up the frame type only if the sender runs a newer version.
+    frame.ahead = wire::frame_protocol_version(bytes).value_or(host.version) - host.version;
     frame.is_incompatible =
-        !versions_compatible(frame.ahead, 0) ||
-        (frame.ahead != 0 &&
-         version_introducing_frame(world.options().node.minor, bytes) > host.version);
+        frame.ahead > 1 || (frame.ahead > 0 && !knows_frame_type(host.version, bytes));
   }
   frame.was_parsed = host.node->phase() == node::Phase::running;
-  frame.sender_accepted = frame.was_parsed && host.node->accepts_frame(frame.from, message.bytes);
+  frame.sender_accepted = frame.was_parsed && host.node->accepts_frame(frame.from);
   record.what = frame;
   record.cause = message.cause;
   record.bytes = message.bytes;
@@ -57,9 +54,7 @@ bool on_datagram(World& world, const ScheduledEvent& scheduled_event, StepRecord
   Message* message = world.links().handle_arrival(scheduled_event.argument);
   if (message == nullptr) return false;
   Host& host = world.host(record.node);
-  if (host.running && !is_known_future_frame(host, *message)) {
-    deliver_frame(world, host, *message, record);
-  }
+  if (host.running) deliver_frame(world, host, *message, record);
   world.links().release(scheduled_event.argument);
   return record.stepped;
 }
@@ -71,7 +66,7 @@ bool on_stream_message(World& world, const ScheduledEvent& scheduled_event, Step
   if (message == nullptr) return false;
   Host& host = world.host(record.node);
   SNOWFLK_ASSERT(host.running);  // a crash breaks the stream
-  if (!is_known_future_frame(host, *message)) deliver_frame(world, host, *message, record);
+  deliver_frame(world, host, *message, record);
   world.links().streams().release(scheduled_event.argument);
   return record.stepped;
 }

@@ -31,9 +31,9 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
                          .deadline_cause = {},
                          .backlog = {},
                          .client_backlog = {}});
-    const i64 version = id <= options.versions.size() ? options.versions[id - 1] : 0;
-    hosts.back().next_version = hosts.back().newest_version = version;
-    hosts.back().node->prepare_disk(hosts.back().disk, options);
+    Host& host = hosts.back();
+    host.version = host.next_version = host.newest_version = initial_version(options, host.id);
+    host.node->prepare_disk(host.disk, options);
   }
   return hosts;
 }
@@ -216,8 +216,8 @@ StepView World::view(const StepRecord& record) const {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.received_from = frame->from;
     // Hide frames that the node ignored, except a handshake that made it accept the sender.
-    const bool is_visible_to_checkers = frame->sender_accepted || view.log == nullptr ||
-                                        node.accepts_frame(frame->from, record.bytes);
+    const bool is_visible_to_checkers =
+        frame->sender_accepted || view.log == nullptr || node.accepts_frame(frame->from);
     view.impossible = frame->impossible;
     if (is_visible_to_checkers && frame->impossible == ForgedMessage::none) {
       view.received_frame = record.bytes;

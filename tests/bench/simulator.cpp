@@ -36,7 +36,8 @@ double heap_megabytes() {
 // ---- The design's workload ---------------------------------------------------------------------
 
 constexpr const char* kWorkload = R"({
-  "story": "The workload of the design: 60 s, 2000 operations, faults as generator version 1 has.",
+  "format": 3,
+  "story": "The workload of the design: 60 s, 2000 operations, and the basic kinds of faults.",
   "nodes": 5, "duration": "60s",
   "network": {"loss": "1/100", "duplicate": "1/100", "reorder": "5/100", "tail": "1/1000",
               "flip": "1/10000"},
@@ -47,7 +48,7 @@ constexpr const char* kWorkload = R"({
              "jam_every": "10s",
              "client_cut_every": "20s", "reset_every": "5s",
              "clock_jump_every": "10s", "stall_every": "30s",
-             "disk_full_every": "60s", "rot_every": "60s", "rot_nodes_max": 2},
+             "disk_full_every": "60s", "bit_flip_every": "60s", "corruptible_nodes_max": 2},
   "workload": {"clients": 10, "operations": 2000, "keys": 20, "think_mean": "250ms"}
 })";
 
@@ -121,8 +122,8 @@ class Elections final : public sim::scenario::Watcher {
 };
 
 void bench_mode(const std::string& mode, u64 seeds) {
-  const auto scenario =
-      sim::scenario::parse(R"({"story": "s", "swarm": true, "mode": ")" + mode + "\"}");
+  const auto scenario = sim::scenario::parse(
+      R"({"format": 3, "story": "s", "swarm": true, "mode": ")" + mode + "\"}");
   Elections counts;
   const double begin = cpu_seconds();
   for (u64 seed = 1; seed <= seeds; ++seed) {
@@ -190,9 +191,7 @@ class LongRun {
 };
 
 void bench_length() {
-  WorldOptions options = long_run();
-  options.node.compacts = true;
-  LongRun run{options};
+  LongRun run{long_run()};
   double first = 0;
   double megabytes = heap_megabytes();
   u64 from = 0;

@@ -4,10 +4,12 @@
 // from which a leader's entries were removed. tests/kept/make_format shows later ones: snapshots,
 // merged files, and entries after them. tests/kept/make_log shows, for every release, whole logs
 // with each kind of write and a torn tail.
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <map>
 
+#include "core/wire/frame.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
@@ -35,7 +37,7 @@ void unpack(const std::string& name, const TemporaryDirectory& into) {
 class ArchivedCluster {
  public:
   explicit ArchivedCluster(const std::string& archive, const std::string& program_name = "snowflk",
-                           bool is_restored = false)
+                           bool is_restored = false, int running_nodes = 3)
       : program_(program(program_name)),
         sizes_(archive.ends_with("_log") ? "segment_size: 8MiB\n"
                                          : "segment_size: 64KiB\nbatch_size: 16KiB\n") {
@@ -51,7 +53,13 @@ class ArchivedCluster {
                ", clients: " + client_address(id) + " }\n";
     }
     const std::string cluster_id = is_restored ? "8" : "7";
-    for (int id = 1; id <= 3; ++id) start(id, "cluster_id: " + cluster_id + "\npeers:\n" + peers);
+    cluster_settings_ = "cluster_id: " + cluster_id + "\npeers:\n" + peers;
+    for (int id = 1; id <= running_nodes; ++id) start_member(id);
+  }
+
+  void start_member(int id) { start(id, cluster_settings_); }
+  void give_up(int id) const {
+    run("member give-up " + std::to_string(id) + " --at " + client_address(1));
   }
 
   /// Adds node 4, which gets the old log or snapshot from the leader.
@@ -79,6 +87,13 @@ class ArchivedCluster {
       return answer && !answer->is_error();
     }));
     return *std::move(answer);
+  }
+  /// A numeric field of INFO.
+  u64 info(int id, const std::string& field) {
+    const std::string text = ask(id, {"INFO"}).text;
+    const std::size_t at = text.find("\n" + field + ":");
+    REQUIRE(at != std::string::npos);
+    return std::stoull(text.substr(at + field.size() + 2));
   }
 
  private:
@@ -115,7 +130,8 @@ class ArchivedCluster {
   TemporaryDirectory directory_;
   testing::Scratch scratch_;
   std::string program_;
-  std::string sizes_;       // the settings with which the archive was written
+  std::string sizes_;  // the settings with which the archive was written
+  std::string cluster_settings_;
   std::vector<u16> ports_;  // four for clients, then four for peers
   std::vector<Process> nodes_;
 };
@@ -161,6 +177,72 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
   CHECK(cluster.ask(2, {"EXPIRETIME", "counter"}).integer == 4'000'000'000);
   CHECK(cluster.ask(3, {"PEXPIRE", "key:2", "50"}).integer == 1);
   CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
+}
+
+/// An archive of release 0.1 or 0.2, whose nodes cannot talk to this release.
+struct OldRelease {
+  const char* archive;
+  u64 version;  // the active protocol version
+};
+constexpr auto kOldReleases =
+    std::to_array<OldRelease>({{"data", 3}, {"format1_store", 4}, {"format2_store", 5}});
+
+void check_old_keys(ArchivedCluster& cluster, int id) {
+  for (int key = 1; key <= kKeys; ++key) {
+    CAPTURE(id, key);
+    CHECK(cluster.ask(id, {"GET", "key:" + std::to_string(key)}).text == value_of(key));
+  }
+}
+
+/// Writes enough to make a snapshot due.
+void fill_segments(ArchivedCluster& cluster) {
+  for (int i = 0; i < 40; ++i) cluster.ask(i % 2 + 1, {"SET", "filler", std::string(10'000, 'f')});
+}
+
+void check_upgraded(ArchivedCluster& cluster, int id) {
+  CAPTURE(id);
+  REQUIRE(wait_until(seconds(20),
+                     [&] { return cluster.info(id, "raft_version") == wire::kProtocolVersion; }));
+  check_old_keys(cluster, id);
+  CHECK(cluster.ask(id, {"SET", "expiring", "1", "EX", "1000"}).text == "OK");
+  const u64 upgraded_at = cluster.info(id, "raft_commit_index");
+  fill_segments(cluster);
+  CHECK(wait_until(seconds(20),
+                   [&] { return cluster.info(id, "bitcask_snapshot_index") > upgraded_at; }));
+}
+
+TEST_CASE("a cluster of release 0.1 or 0.2 upgrades by stopping all nodes") {
+  const OldRelease old = GENERATE(from_range(kOldReleases));
+  CAPTURE(old.archive);
+  ArchivedCluster cluster{old.archive};
+  for (int id = 1; id <= 3; ++id) check_upgraded(cluster, id);
+}
+
+TEST_CASE("a cluster of release 0.1 or 0.2 serves with a member down, and upgrades later") {
+  const OldRelease old = GENERATE(from_range(kOldReleases));
+  const bool is_given_up = GENERATE(false, true);
+  CAPTURE(old.archive, is_given_up);
+  ArchivedCluster cluster{old.archive, "snowflk", false, 2};
+  fill_segments(cluster);
+  for (int id = 1; id <= 2; ++id) {
+    CAPTURE(id);
+    check_old_keys(cluster, id);
+    CHECK(cluster.ask(id, {"INCR", "meanwhile"}).integer == id);
+    CHECK(cluster.info(id, "raft_version") == old.version);
+    if (old.version == 5) continue;  // It has expiry times and snapshots.
+    CHECK(cluster.call(id, {"SET", "expiring", "1", "EX", "1000"}).value().text ==
+          "ERR not all members know this command: upgrade member 3 first");
+    CHECK(cluster.call(id, {"BGREWRITEAOF"}).value().text ==
+          "ERR nodes merge only after all members are upgraded");
+    CHECK(cluster.info(id, "bitcask_snapshots_taken") == 0);
+  }
+  if (is_given_up) {
+    cluster.give_up(3);
+    for (int id = 1; id <= 2; ++id) check_upgraded(cluster, id);
+  }
+  cluster.start_member(3);
+  for (int id = 1; id <= 3; ++id) check_upgraded(cluster, id);
+  CHECK(cluster.ask(3, {"GET", "meanwhile"}).text == "2");
 }
 
 TEST_CASE("the whole log of each release gives the state that the release itself had") {

@@ -32,7 +32,7 @@ red bash -eu commands
 while read -r line; do says "$line"; done < <(block "$page" text)
 [ "$(grep -c '"propose"' failures/*.json)" = 2 ] || fail "the scenario has not two commands"
 grep '"propose"' failures/*.json
-test -s failures/snowflk-Bank-seed1.min.html
+test -s failures/snowflk-Bank-seed2.min.html
 
 sed -i 's/accounts\[t.to\] = to + t.cents;/accounts[t.to] += t.cents;/' bank.hpp
 block "$page" cpp 3 >replay_test.cpp

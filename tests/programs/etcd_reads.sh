@@ -25,7 +25,7 @@ script += [{"propose": ["SET", "k", "2"], "to": 3}, {"exchange": [2, 3]}, {"run"
 script += [{"propose": ["GET", "k"], "to": 1}]
 script += deliver("MsgReadIndex", "3->1") + deliver("MsgHeartbeatResp", "2->1") + [{"run": "1ms"}]
 print(json.dumps({"story": "A deposed leader gets a duplicated read.", "nodes": 3, "heal": False,
-                  "by_hand": ["timers", "messages"], "rest_after_steps": True, "script": script}))
+                  "manual": ["timers", "messages"], "quiesce_after_steps": True, "script": script}))
 END
 green snowflk sim run duplicate.json --seed 1 --node ./etcd_store
 exits 5 snowflk sim run duplicate.json --seed 1 --node 'MISTAKE=same_context ./etcd_store'

@@ -3,11 +3,13 @@
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
-echo '{"story": "Random.", "swarm": true, "generator": 14}' >random.json
+echo '{"format": 3, "story": "Random.", "swarm": true}' >random.json
 node=(--node 'MISTAKE=commit python3 my_raft.py')
 steps() { grep -oP '^shrunk .* events=\K\d+' out; }
 
-green snowflk sim shrink random.json --seed 23 --runs 150 --out short.json "${node[@]}"
+exits 3 snowflk sim run random.json --seeds 1..60 --failures none "${node[@]}"
+seed=$(grep -m 1 -oP '^verdict=safety seed=\K\d+' out)
+green snowflk sim shrink random.json --seed "$seed" --runs 150 --out short.json "${node[@]}"
 [ "$(steps)" -le 100 ] || fail "150 runs leave $(steps) steps"
 
 # A budget leaves a result from which shrinking continues.
@@ -26,7 +28,7 @@ says '=> append_entries_reply ('
 says 'the rule in the paper: '
 
 # The causes include an earlier crash, in which the node forgot its vote.
-echo '{"story": "Two votes.", "heal": false, "by_hand": ["timers"], "waive": ["vote_once"],
+echo '{"story": "Two votes.", "heal": false, "manual": ["timers"], "waive": ["vote_once"],
   "script": [{"cut": ["1<->3"]}, {"campaign": 1}, {"run": "1s"}, {"crash": 2}, {"restart": 2},
   {"run": "1s"}, {"campaign": 3}, {"run": "1s"}]}' >forgetful.json
 exits 3 snowflk sim run forgetful.json --node 'MISTAKE=vote python3 my_raft.py'

@@ -54,7 +54,7 @@ scripts_faults_exactly() {  # The shrinker needs no full schedule to repeat a ru
   local trace node=(--maelstrom 'python3 odd.py fingerprint')
   exits 7 snowflk sim swarm --seeds "$1" "${node[@]}"
   for trace in ./*.trace; do green snowflk sim shrink "$trace" --runs 1 "${node[@]}"; done
-  ! grep -l by_hand ./*.min.json >out || fail "these have a full schedule"
+  ! grep -l '"manual"' ./*.min.json >out || fail "these have a full schedule"
 }
 replays_a_python_race() {  # A hunt needs up to a minute for it, so the requests are scripted.
   echo '{"story": "Two CAS at once.", "script": [

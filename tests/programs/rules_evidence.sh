@@ -21,7 +21,7 @@ scenario rare_crashes '"duration": "1s", "faults": {"process_crash_every": "1h"}
 scenario unanswered "$workload"', "duration": "50ms", "heal": false'
 scenario fails '"script": [{"until": "leader", "within": "1ms"}]'
 scenario missed '"duration": "1s", "forks": [{"event": 1000000, "seed": 1}]'
-scenario stale '"recorded": true, "by_hand": ["messages"], "heal": false,
+scenario stale '"format": 3, "recorded": true, "manual": ["messages"], "heal": false,
   "script": [{"run": "1ms"}, {"deliver": "append_entries", "link": "1->2"}]'
 sed 's/"link"/"optional": true, &/' stale.json >optional.json
 sed 's/append_entries/beat/' stale.json >stale_store.json

@@ -14,14 +14,13 @@ fails='"script": [{"until": "leader", "within": "1ms"}]'
 echo '{"story": "Random.", "swarm": true}' >random.json
 echo '{"story": "Short.", "swarm": true, "duration": "2s", "nodes": 3}' >short.json
 echo '{"story": "Fails.", "swarm": true, '"$fails}" >fails.json
-echo '{"story": "Fails.", "release": "current", '"$fails}" >current.json
+echo '{"story": "Fails.", "release": "current", '"$fails}" >old.json
 echo '{"story": "A jump.", "script": [{"run": "9ms"}, {"jump": 1, "ms": 50}]}' >jump.json
 flawed='python3 flawed_stores.py'
 variant='python3 raft_variants.py'
 split_brain=(--node "$flawed SplitBrain 5000")
 slow_store=(--node "$flawed Late 5000")
 tcp='{"reordering": false, "duplicates": false}'
-release=$(snowflk version | grep -oP '^snowflk \K\d+\.\d+')
 
 # ---- Rules ----
 
@@ -147,15 +146,15 @@ prints 1 'from 10ms to 10m'   swarm --seeds 1 --time-scale 9ms "${slow_store[@]}
 prints 1 'from 10ms to 10m'   hunt --time-scale 11m "${slow_store[@]}"
 prints 1 'for your own'       swarm --seeds 1 --time-scale 1s
 is_unscaled  run random.json --seeds 1..3 "${split_brain[@]}"
-is_unscaled  swarm --generator 13 --seeds 1..3 "${split_brain[@]}"
+is_unscaled  swarm --seeds 1..3 --node 'python3 my_raft.py'
 hunt_saves_scale    "${split_brain[@]}"
 corpus_keeps_scale  --node "$flawed Volatile"
 
-excludes '{"down": 0}'             process_crash machine_crash power_cut left_out
+excludes '{"down": 0}'             process_crash machine_crash power_cut permanent_fault
 excludes '{"down": "minority"}'    power_cut
-excludes '{"down_for_good": 0}'    left_out
-excludes '{"restarts": false}'     power_cut relapse_every_ns
-excludes '{"loss": false}'         loss_ppm partition one_way coup_every_ns
+excludes '{"down_for_good": 0}'    permanent_fault
+excludes '{"restarts": false}'     power_cut crash_loop_every_ns
+excludes '{"loss": false}'         loss_ppm partition one_way leader_change_every_ns
 excludes '{"reordering": false}'   reorder_ppm tail_ppm jam swizzle
 excludes '{"duplicates": false}'   duplicate_ppm straggler_ppm
 excludes '{"pauses": false}'       pause stall
@@ -179,15 +178,11 @@ rejects_progress interface 'as a follower'               '[(4, 1, 0)]'
 rejects_progress interface 'one item for each follower'  '[(1, 1, 0)] * 2'
 fits_schema "$variant Reporting '$tcp'"
 
-repeats 5 '--generator [0-9]+ .*--time-scale 5s'  swarm --seeds 1..6 --nodes 3 "${split_brain[@]}"
-repeats 4 '--generator [0-9]+'                    run fails.json
-repeats 4 '--generator 9'                         run fails.json --generator 9
-prints 0 '^scenario=.* release=0\.1$'             run calm.json
-prints 4 "^scenario=.* release=$release$"         run current.json
-saves 4 '*.trace' "release..: ..$release"         run current.json
-saves 0 '*.min.json' "release.: .$release"        shrink current.json
-saves 4 'snowflk-*.json' "release.: ?.$release"   explore --priorities current.json --budget-runs 1
-saves 4 'snowflk-*.json' '"generator"'            explore --priorities fails.json --budget-runs 1
+repeats 5 ' --time-scale 5s'     swarm --seeds 1..6 --nodes 3 "${split_brain[@]}"
+repeats 4 'fails.json --seed 1'  run fails.json
+saves 0 '*.min.json' '"format": 3'            shrink old.json
+saves 4 'snowflk-*.json' '"format": 3'        explore --priorities old.json --budget-runs 1
+saves 4 'snowflk-*.json' '"workload"'         explore --priorities fails.json --budget-runs 1
 advises_on_divergence
 advises_on_divergence --node 'python3 my_raft.py'
 END

@@ -26,7 +26,7 @@ never_says appends
 grep -q '"nodes": [45]' ./*.min.json
 
 # The built-in copy of the example replays a playground file exactly as the example does.
-echo '{"form": 2, "story": "Saved.", "program": "MISTAKE=vote my_raft"}' >saved.json
+echo '{"format": 3, "story": "Saved.", "program": "MISTAKE=vote my_raft"}' >saved.json
 MISTAKE=vote exits 3 my_raft sim run saved.json --json
 digest=$(grep -oP '"digest":"\K\w+' out)
 MISTAKE=vote exits 3 snowflk sim run saved.json --json --example-raft

@@ -23,7 +23,7 @@ class MutantsTest(ScratchTree):
         super().setUp()
         write_launcher(self.top / "tools/build", "build")
         self.write("core/raft/vote.cpp", SOURCE)
-        self.write("sim/random.hpp", "int kGeneratorVersion = 13;")
+        self.write("sim/world.cpp", "")
         self.write("scenarios/vote.json", "{}")
         self.write(UNIT_TEST, 'TEST_CASE("one term, "\n          "one vote") {}')
         self.write("build/release/tests/mutant.cpp", "")
@@ -52,9 +52,9 @@ class MutantsTest(ScratchTree):
             "--mode x": "--mode needs swarm",
             "--mode lite": "--mode needs --budget",
             "--apply": "--apply needs one name",
-            "--against 12": "only with --hunt",
+            "--against": "only with --hunt",
             "--hunt --matrix": "no other kind of trial",
-            "--hunt --from nowhere": "--from a folder",
+            "--hunt --from nowhere": "--from needs a folder",
             "--since nowhere": "git cannot tell",
         }.items():
             self.assertIn(message, self.call(arguments, 2))
@@ -158,7 +158,7 @@ class MutantsTest(ScratchTree):
     def test_hunt(self) -> None:
         self.add("B", "unreached")
         self.add("C", "unnoticed", "tests/typed/a_test.cpp: a case")
-        report = self.call("--hunt --against 12")
+        report = self.call("--hunt --against")
         self.assertEqual(self.read("build/mutants/HUNTED.md"), report)
         self.assertRegex(report, r"\| A \| vote_once, \d \| vote_once, \d \|")
         self.assertIn("| B | survived: no digest changed | survived: no digest changed |", report)

@@ -68,11 +68,14 @@ class CrashDisk {
   /// Dequeues the lane's next operation without executing it, so that the test can fail it.
   u64 refuse(bitcask::Lane lane) { return take(lane).op.sequence; }
   /// Fails a sync and marks its pages clean. They stay readable from the cache, but no later sync
-  /// persists them unless they are rewritten.
+  /// persists them unless they are rewritten. If the next operation is a write, it fails instead.
   u64 fail_sync(bitcask::Lane lane) {
     const QueuedCrashDiskOp pending = take(lane);
     if (const auto* sync = std::get_if<bitcask::Sync>(&pending.op.action)) {
       inodes_[names_.at(sync->file)].mark_dirty_as_lost();
+    }
+    if (const auto* write = std::get_if<bitcask::Write>(&pending.op.action)) {
+      files_with_failed_write_.insert(write->file);
     }
     return pending.op.sequence;
   }
@@ -96,6 +99,7 @@ class CrashDisk {
   /// Simulates a process crash: queued operations are lost, and the page cache survives.
   void process_crash() {
     for (auto& lane : lanes_) lane.clear();
+    files_with_failed_write_.clear();
   }
   /// Simulates power loss. In-flight operations may take partial effect.
   void power_cut(Prng& prng) {
@@ -267,6 +271,7 @@ class CrashDisk {
             },
             [&](const bitcask::Sync& sync) {
               inodes_[names_.at(sync.file)].sync();
+              if (files_with_failed_write_.contains(sync.file)) return;
               if (!sync.receipt || !names_.contains(sync.receipt->file)) return;
               Inode& inode = inodes_[names_.at(sync.receipt->file)];
               if (sync.receipt->offset + pending.bytes.size() > inode.cache.size()) return;
@@ -290,6 +295,7 @@ class CrashDisk {
   std::map<FileId, std::size_t> names_;
   std::map<FileId, std::size_t> durable_names_;
   std::vector<DirectoryChange> unsynced_names_;
+  std::set<FileId> files_with_failed_write_;  // Their syncs write no receipt.
   std::array<std::deque<QueuedCrashDiskOp>, bitcask::kLaneCount> lanes_;
 };
 

@@ -8,7 +8,7 @@ namespace {
 
 /// Why `expect` does not hold after two puts; empty: it holds.
 std::string unmet(const std::string& expect) {
-  const std::string scenario = R"({"story": "s", "script": [{"until": "leader"},
+  const std::string scenario = R"({"format": 3, "story": "s", "script": [{"until": "leader"},
     {"propose": ["put", "a", 5], "as": "put"}, {"propose": ["put", "b", 2]}, {"until": "answered"},
     {"propose": ["shelves"], "as": "names"}, {"propose": ["look", "a"], "as": "a"},
     {"until": "answered"}], "expect": )" +
@@ -37,7 +37,7 @@ TEST_CASE("a number in place of a list is its length") {
 
 TEST_CASE("the key-value store answers with lists too, and has no fields") {
   const auto with = [](const std::string& expect) {
-    return sim::scenario::parse(R"({"story": "s", "script": [{"until": "leader"},
+    return sim::scenario::parse(R"({"format": 3, "story": "s", "script": [{"until": "leader"},
       {"propose": ["SET", "x", "null"]}, {"until": "answered"},
       {"propose": ["MGET", "x", "y"], "as": "both"}], "expect": )" +
                                 expect + "}");

@@ -53,7 +53,8 @@ struct Solo {
   std::uint64_t inherited = 0;
 };
 
-constexpr const char* kSoloWorld = R"({"story": "One server crashes.", "nodes": 1, "duration": "3s",
+constexpr const char* kSoloWorld =
+    R"({"format": 3, "story": "One server crashes.", "nodes": 1, "duration": "3s",
   "disk": {"sync_mean": "50ms"}, "faults": {"machine_crash_every": "500ms", "down_mean": "10ms"},
   "workload": {"clients": 2, "operations": 30, "think_mean": "100ms"}})";
 
@@ -147,7 +148,9 @@ struct SoloWithStaticState : Solo {
 TEST_CASE("static state in a class gets a warning, which a strict test does not accept") {
   const host::StderrCapture errors;
   SimOptions options{.seeds = {1, 20},
-                     .scenario = R"({"story": "A restart.", "nodes": 1,
+                     .scenario = R"({"format": 3, "story": "A restart.", "nodes": 1,
+    "node": {"election_timeout_min": "150ms", "election_timeout_max": "300ms",
+             "heartbeat_interval": "50ms"},
     "workload": {"operations": 600}, "duration": "4s",
     "script": [{"run": "500ms"}, {"crash": 1}, {"restart": 1}, {"run": "3s"}]})",
                      .shrink_runs = 0};
@@ -189,9 +192,10 @@ struct ShelteredSolo : AmnesicSolo {
 };
 
 TEST_CASE("random worlds stay within the fault model of a Raft class") {
-  const SimOptions options{.seeds = {1, 10},
-                           .scenario = R"({"story": "One server.", "swarm": true, "nodes_max": 1})",
-                           .shrink_runs = 0};
+  const SimOptions options{
+      .seeds = {1, 10},
+      .scenario = R"({"format": 3, "story": "One server.", "swarm": true, "nodes_max": 1})",
+      .shrink_runs = 0};
   CHECK(simulate<AmnesicSolo>(options).verdict == "safety");
   CHECK(simulate<ShelteredSolo>(options).verdict == "pass");
 }
@@ -205,7 +209,7 @@ struct OptimisticSolo : Solo {
 
 TEST_CASE("the progress that a Raft class reports is checked") {
   const SimResult found = simulate<OptimisticSolo>(
-      {.scenario = R"({"story": "No votes.", "waive": ["elected_by_majority"]})",
+      {.scenario = R"({"format": 3, "story": "No votes.", "waive": ["elected_by_majority"]})",
        .shrink_runs = 0});
   CHECK(found.property == "replication_progress");
   CHECK_THAT(found.sentence, Catch::Contains("next index 2 and match index 0"));

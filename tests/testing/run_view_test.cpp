@@ -27,7 +27,8 @@ void tell_of_second(const RunView& run) {
 }
 
 TEST_CASE("a property sees roles, terms, votes, logs and states") {
-  const SimWorld world{R"({"story": "s", "by_hand": ["timers"], "script": [{"run": "100ms"},
+  const SimWorld world{
+      R"({"format": 3, "story": "s", "manual": ["timers"], "script": [{"run": "100ms"},
     {"campaign": 1}, {"until": "leader"}, {"propose": ["put", "a", 5]}]})"};
   const SimResult result = watch<SoundDepot>(world, tell_of_second);
   CHECK(result.property == "your_property");

@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <sstream>
 
-#include "sim/base/releases.hpp"
 #include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/testing/child_call.hpp"
 #include "sim/scenario/run/run.hpp"
@@ -79,24 +78,23 @@ TEST_CASE("a pass has evidence, and runs without an answer are inconclusive") {
   CHECK(passed.verdict == "pass");
   CHECK(passed.warnings.empty());
   CHECK_THAT(passed.evidence, Contains("answered=") && Contains("by_kind="));
-  const SimResult unanswered = simulate<SoundDepot>({.seeds = {1, 2}, .scenario = R"({
+  const SimResult unanswered = simulate<SoundDepot>({.seeds = {1, 2}, .scenario = R"({"format": 3,
     "story": "Too short.", "duration": "50ms", "heal": false, "workload": {"clients": 2}})"});
   CHECK_FALSE(unanswered);
   CHECK(unanswered.verdict == "inconclusive");
   CHECK_THAT(unanswered.sentence, Contains("no client operation was answered"));
 }
 
-TEST_CASE("choose_current_world pins the current release, and choose_world keeps its own") {
-  const auto release_in = [](const SimWorld& world) {
-    return sim::release_of(
-        sim::scenario::run_options(sim::scenario::parse(world.scenario).value(), 1).node);
-  };
+TEST_CASE("choose_current_world spells out a world whose nodes run as a server does") {
   for (const bool largest : {false, true}) {
     const auto choose = [&](u64 low, u64 high) { return largest ? high : low; };
     const SimWorld world = choose_current_world(1, choose);
-    CHECK(release_in(world) == sim::kCurrentRelease);
-    CHECK_THAT(world.scenario, !Contains(R"("current")"));
-    CHECK(release_in(choose_world(1, choose)) < "0.3");
+    CHECK_THAT(world.scenario, Contains(R"("format": 3)"));
+    const sim::scenario::Scenario scenario = sim::scenario::parse(world.scenario).value();
+    CHECK_FALSE(scenario.swarm);
+    const sim::WorldOptions options = sim::scenario::run_options(scenario, 1);
+    CHECK(options.node.bootstraps);
+    CHECK(sim::lowest_initial_version(options) == wire::kProtocolVersion);
   }
 }
 

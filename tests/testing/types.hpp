@@ -75,6 +75,6 @@ using SoundDepot = Depot<Flaw::none>;
 
 /// One node without faults, and a few commands.
 inline constexpr const char* kSmallWorld =
-    R"({"story": "s", "nodes": 1, "duration": "1s", "workload": {"operations": 120}})";
+    R"({"format": 3, "story": "s", "nodes": 1, "duration": "1s", "workload": {"operations": 120}})";
 
 }  // namespace snowflk::testing

@@ -51,8 +51,8 @@ TEST_CASE("simulate() begins some worlds in the oldest of three versions") {
 
 TEST_CASE("simulate() names an upgrade() that terminates the process") {
   const SimResult result = simulate<Later<till::V2>>({.seeds = {1, 1},
-                                                      .scenario = R"({
-    "story": "A till has sold what version 3 cannot bear.", "node": {"older_starts": 1},
+                                                      .scenario = R"({"format": 3,
+    "story": "A till has sold what version 3 cannot bear.", "node": {"older_version_starts": 1},
     "script": [{"until": "leader"}, {"propose": ["sell", "fatal", 1]}, {"until": "answered"}]})",
                                                       .shrink_runs = 0});
   INFO(result);
@@ -75,9 +75,9 @@ TEST_CASE("simulate() does not start a process while a node runs") {
 
 TEST_CASE("simulate() finds an upgrade() that throws") {
   const SimResult result = simulate<till::V1, till::V2>({.seeds = {1, 1},
-                                                         .scenario = R"({
+                                                         .scenario = R"({"format": 3,
     "story": "A till has sold what version 2 cannot read.", "nodes": 3,
-    "node": {"older_starts": 1},
+    "node": {"older_version_starts": 1},
     "script": [{"until": "leader"}, {"propose": ["sell", "unreadable", 1]},
                {"until": "answered"}]})",
                                                          .shrink_runs = 0});

@@ -19,7 +19,6 @@ class Upgrades final : public scenario::Watcher {
     scenario::Scenario random;
     random.type = service.get();
     random.swarm = true;
-    random.generator = kGeneratorVersion;
     for (u64 seed = 1; seed <= seeds; ++seed) {
       seen_ = {};
       const scenario::RunResult result = scenario::run(random, seed, this, {});

@@ -20,16 +20,14 @@ scenario::Scenario worlds_of() {
   scenario::Scenario random;
   random.type = kService.get();
   random.swarm = true;
-  random.generator = kGeneratorVersion;
   return random;
 }
 
 /// The first violation in random worlds of a program that replicates `State`; empty: none of
 /// `seeds` worlds has one.
 template <class State>
-std::string violation_of(u64 seeds, u32 generator = kGeneratorVersion) {
-  scenario::Scenario random = worlds_of<State>();
-  random.generator = generator;
+std::string violation_of(u64 seeds) {
+  const scenario::Scenario random = worlds_of<State>();
   for (u64 seed = 1; seed <= seeds; ++seed) {
     const scenario::RunResult result = scenario::run(random, seed, nullptr, {});
     if (result.violation) return result.violation->property + ": " + result.violation->sentence;
@@ -64,18 +62,22 @@ struct Rented {
   }
 };
 
+/// A world that is too short for a snapshot.
+constexpr std::string_view kCalmWorld = R"({"format": 3, "story": "No faults.", "duration": "3s",
+  "workload": {"clients": 2, "operations": 20}})";
+
 /// The violation in a scenario of a program that replicates `State`, or an empty string.
 template <class State>
 std::string violation_in(std::string_view text) {
   const auto script = scenario::parse(text, *worlds_of<State>().type);
   REQUIRE(script);
   const auto violation = scenario::run(*script, 1, nullptr).violation;
-  return violation ? violation->sentence : "";
+  return violation ? violation->property + ": " + violation->sentence : "";
 }
 
 TEST_CASE("a lease is not given while log time may lag") {
-  CHECK(violation_in<Rented>(R"({"form": 2, "story": "The clock of n3 is slow.",
-      "node": {"release": "0.3"}, "script": [
+  CHECK(violation_in<Rented>(R"({"format": 3, "story": "The clock of n3 is slow.",
+      "node": {"bootstraps": false}, "script": [
       {"jump": 3, "ms": -3600000}, {"after": "100ms", "campaign": 1},
       {"after": "1s", "crash": "all"}, {"after": "20s", "restart": [1, 3]},
       {"after": "200ms", "campaign": 1},
@@ -87,7 +89,7 @@ TEST_CASE("a lease is not given while log time may lag") {
 }
 
 TEST_CASE("a read sees that a lease has ended, although nothing was written since") {
-  CHECK(violation_in<Rented>(R"({"form": 2, "release": "current", "story": "An idle lease.",
+  CHECK(violation_in<Rented>(R"({"format": 3, "story": "An idle lease.",
       "script": [{"until": "leader"}, {"propose": ["rent"]}, {"until": "answered"},
       {"after": "900ms", "propose": ["isrented"], "to": 2, "as": "early"},
       {"after": "200ms", "propose": ["isrented"], "to": 2, "as": "late"},
@@ -138,16 +140,14 @@ struct Queue {
 /// Runs the first worlds in which Queue has a small size limit, and counts snapshot chunks.
 class SmallBounds final : public scenario::Watcher {
  public:
-  /// The first property violated on protocol version `minor`, or an empty string.
-  std::string make_step_violation(u32 minor, u32 generator = kGeneratorVersion) {
-    scenario::Scenario random = worlds_of<Queue>();
-    random.generator = generator;
+  /// The first property violated, or an empty string.
+  std::string make_step_violation() {
+    const scenario::Scenario random = worlds_of<Queue>();
     for (u64 seed = 1, worlds = 0; worlds < 6 || (worlds < 40 && pieces == 0); ++seed) {
-      WorldOptions options = scenario::run_options(random, seed);
+      const WorldOptions options = scenario::run_options(random, seed);
       if (options.node.state_bytes_max > 1'000 || options.node.state_bytes_max < 16) continue;
       worlds += 1;
       if (members_may_change(options)) continue;
-      options.node.minor = minor;
       const scenario::RunResult result = scenario::run_with_options(random, options, this);
       if (result.violation) return result.violation->property + ": " + result.violation->sentence;
     }
@@ -164,16 +164,8 @@ class SmallBounds final : public scenario::Watcher {
 
 TEST_CASE("replicas agree at a small size limit, and their states are sent in chunks") {
   SmallBounds worlds;
-  CHECK(worlds.make_step_violation(5).empty());
+  CHECK(worlds.make_step_violation().empty());
   CHECK(worlds.pieces > 0);
-}
-
-TEST_CASE("the simulator finds that replicas of protocol version 4 differ at the bound") {
-  CHECK_FALSE(SmallBounds{}.make_step_violation(4).empty());
-  // Which checker notices first depends on the world, so the generator is fixed.
-  const std::string said = SmallBounds{}.make_step_violation(4, 13);
-  INFO(said);
-  CHECK((said.starts_with("equal_states: ") || said.starts_with("state_digest: ")));
 }
 
 struct Shared {
@@ -190,7 +182,7 @@ struct Shared {
 
 TEST_CASE("replicas with different fields are found, with the entry and the field") {
   // The command is named only while the node has it in memory, as it does in this world.
-  const std::string said = violation_of<Shared>(1, 9);
+  const std::string said = violation_in<Shared>(kCalmWorld);
   INFO(said);
   CHECK(said.starts_with("equal_states: replicas "));
   CHECK(said.find(" differ after entry ") != std::string::npos);
@@ -212,7 +204,7 @@ struct Forgetful {
 };
 
 TEST_CASE("a state that its encoding does not fully capture is detected") {
-  const std::string said = violation_of<Forgetful>(3, 9);  // These worlds take no snapshot before.
+  const std::string said = violation_in<Forgetful>(kCalmWorld);
   INFO(said);
   CHECK(said.starts_with("rebuilt_state: entry "));
   CHECK(said.find(" by a state that was serialized and reloaded") != std::string::npos);

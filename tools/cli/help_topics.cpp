@@ -60,13 +60,13 @@ settings. A rate or a count is named after a key in the tables that follow, with
 | `stall`, `full` | duration | How long a disk stays stalled or full, on average |
 | `clients`, `operations`, `keys`, `value_bytes` | integer | The size of the workload |
 | `think` | duration | Mean time between a reply and the client's next request |
-| `patience` | duration | Client timeout |
+| `timeout` | duration | Client timeout |
 | `election`, `heartbeat` | duration | Election timeout range, and heartbeat interval |
 | `park` | duration | How long a node queues a request while it knows no leader |
 | `request` | duration | A node's request timeout |
 | `segment`, `batch`, `cache` | integer | Bytes in a log segment, a batch and the value cache |
 | `empty` | fraction | Among the rates: the share of values that are empty |
-| `loyal` | fraction | Among the rates: the share of clients that are pinned to one node |
+| `pinned_clients` | fraction | Among the rates: the share of clients that are pinned to one node |
 )";
 
 std::string fault_tables() {

@@ -24,6 +24,7 @@ Subcommands all_commands() {
       with_verdict_options(sim_command("check", add_sim_check, RequiredTarget::built_in_raft)),
       sim_command("tlc", add_sim_tlc, RequiredTarget::built_in_raft),
       with_verdict_options(sim_command_with_node_options("explore", add_sim_explore)),
+      sim_command_with_node_options("migrate", add_sim_migrate),
       sim_command("gallery", add_sim_gallery, RequiredTarget::built_in_raft),
       sim_command("play", add_sim_play, RequiredTarget::built_in_raft),
       sim_command("new", add_sim_new, RequiredTarget::built_in_raft),

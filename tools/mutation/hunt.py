@@ -39,7 +39,7 @@ class Hunter:
         budget = self.options.budget
         command = [*LIMIT_MEMORY, "timeout", TIMEOUT_FACTOR * budget, BIN / name, "sim", kind]
         if kind == "swarm":
-            command += ["--generator", self.options.against, "--seeds", f"1..{worlds or 9999999}"]
+            command += ["--seeds", f"1..{worlds or 9999999}"]
         elif worlds:
             command += ["--runs", worlds]
         if not worlds:
@@ -131,7 +131,7 @@ def measure(mutants: list[Mutant], options: Options) -> None:
         hunter.pool.shutdown(cancel_futures=True)
     header = ["mutant", "hunt: check, CPU s"]
     if options.against:
-        header.append(f"generator {options.against}")
+        header.append("swarm: check, CPU s")
     summary = f"mutants={len(rows)}"
     for column, (kind, unit) in enumerate(zip(hunter.kinds, ("worlds", "seeds")), start=1):
         kills = sum(is_kill(row[column]) for row in rows)

@@ -105,8 +105,7 @@ def heading(mutants: list[Mutant], options: Options) -> str:
     return f"""\
 # What catches each mutant
 
-This page measures {len(mutants)} mutants with generator {report.generator()}, \
-at commit {report.commit()}.
+This page measures {len(mutants)} mutants at commit {report.commit()}.
 
     tools/mutants --matrix --budget {options.budget} --budget-others {options.budget_others}
 

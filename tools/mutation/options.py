@@ -6,8 +6,7 @@ from pathlib import Path
 from . import Error, require
 
 MUTANTS = Path("tests/mutants")
-VALUE_FLAGS = ("--random", "--seed", "--since", "--mode", "--budget", "--budget-others",
-               "--against", "--from")
+VALUE_FLAGS = ("--random", "--seed", "--since", "--mode", "--budget", "--budget-others", "--from")
 ACTIONS = ("--apply", "--check", "--shrink", "--matrix", "--hunt")  # in order of precedence
 
 
@@ -20,7 +19,7 @@ class Options:
     budget: int
     budget_others: int
     mode: str
-    against: str
+    against: bool  # a hunt is compared with the swarm
     sample: int  # the number of random mutants
     seed: str
 
@@ -43,14 +42,14 @@ def split(arguments: list[str], usage: str) -> tuple[dict[str, str], list[str]]:
             require(flags[word], f"{word} needs a value")
             continue
         if word.startswith("-"):
-            require(word in (*ACTIONS, "--all"),
+            require(word in (*ACTIONS, "--all", "--against"),
                     f"unknown argument: {word} (see tools/mutants --help)")
             flags[word] = ""
         elif (MUTANTS / f"{word}.mutant").exists():
             names.append(word)
         else:
             raise Error(f"no mutant is named {word}: see {MUTANTS}")
-        if word != "--hunt":
+        if word not in ("--hunt", "--against"):
             flags["--since"] = ""
     return flags, names
 
@@ -63,7 +62,7 @@ def parse(arguments: list[str], usage: str) -> Options:
     budget = flags.get("--budget", default or ("20" if sample else "0"))
     budget_others = flags.get("--budget-others", "20")
     mode = flags.get("--mode", "swarm")
-    against = flags.get("--against", "")
+    against = "--against" in flags
     folder = Path(flags.get("--from", MUTANTS))
 
     require((budget + budget_others).isdecimal(), "a budget is a whole number of seconds")
@@ -87,8 +86,7 @@ def parse(arguments: list[str], usage: str) -> Options:
     if "--hunt" in flags:
         require(has_budget and action == "--hunt" and mode == "swarm",
                 "--hunt needs a budget above 0, and goes with no other kind of trial")
-        require((not against or against.isdecimal()) and folder.is_dir(),
-                "--against needs a number, and --from a folder")
+        require(folder.is_dir(), "--from needs a folder")
     else:
         require(not against and folder == MUTANTS, "--against and --from go only with --hunt")
     return Options(action, names, folder, flags["--since"], int(budget), int(budget_others), mode,

@@ -2,8 +2,6 @@
 import subprocess
 from collections.abc import Iterable, Sequence
 
-from .programs import output
-
 
 def row(cells: Iterable[object]) -> str:
     return "| " + " | ".join(map(str, cells)) + " |"
@@ -16,8 +14,3 @@ def table(header: Sequence[str], rows: Iterable[Iterable[object]]) -> str:
 def commit() -> str:
     code, text = subprocess.getstatusoutput("git describe --always --dirty --exclude '*'")
     return text if code == 0 else "unknown"
-
-
-def generator() -> str:
-    return output("grep", "-rhoP", r"kGeneratorVersion = \K\d+", "sim",
-                  error="sim/ names no generator")

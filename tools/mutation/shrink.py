@@ -90,7 +90,7 @@ def shrink_first_failure(mutant: Mutant, options: Options) -> list[str]:
 
 
 def measure(mutants: list[Mutant], options: Options) -> bool:
-    commit, generator = report.commit(), report.generator()
+    commit = report.commit()
     rows = []
     for mutant in mutants:
         cached = CachedRow(mutant, "shrunk", options.budget)
@@ -106,9 +106,8 @@ def measure(mutants: list[Mutant], options: Options) -> bool:
     (WORK / "SHRUNK.md").write_text(f"""\
 # How small the failures of the mutants become
 
-`tools/mutants --shrink --budget {options.budget}` wrote this page at commit {commit}, \
-with generator
-{generator}. It shrinks the first seed that fails for at most {SECONDS_MAX} CPU seconds.
+`tools/mutants --shrink --budget {options.budget}` wrote this page at commit {commit}.
+It shrinks the first seed that fails for at most {SECONDS_MAX} CPU seconds.
 The result must fail with the mutant, and pass without it. A small result is a schedule of at most
 {STEPS_MAX} steps.
 

@@ -59,7 +59,7 @@ bool HintFileWriter::has_unwritten_tables(const Content& content) const {
          (expiries != nullptr && next_expiry_table_ < expiries->table_number_limit());
 }
 
-void HintFileWriter::encode_next_table(const Content& content, u16 format) {
+void HintFileWriter::encode_next_table(const Content& content) {
   if (next_keydir_table_ == content.keys.table_number_limit()) {
     next_expiry_table_ =
         content.expiries->for_each_in(next_expiry_table_, [&](Bytes key, u64 deadline) {
@@ -71,10 +71,7 @@ void HintFileWriter::encode_next_table(const Content& content, u16 format) {
   next_keydir_table_ =
       content.keys.for_each_in(next_keydir_table_, [&](Bytes key, u64 packed_location) {
         if (content.changed != nullptr && content.changed->find(key)) return;
-        const bool keep_exact_length =
-            format >= kSmallLengthsFormat || !Records::is_on_disk(packed_location);
-        encoder_.row(key, keep_exact_length ? packed_location : to_legacy_location(packed_location),
-                     unwritten_output_);
+        encoder_.row(key, packed_location, unwritten_output_);
         written_row_count_ += 1;
       });
 }
@@ -92,7 +89,7 @@ bool HintFileWriter::make_progress(Instant now, const Content& content, Store& s
   }
   for (u64 i = 0; i < store.bounds().tables_per_step_max && has_unwritten_tables(content); ++i) {
     if (unwritten_output_.size() < store.io_chunk_bytes()) {
-      encode_next_table(content, store.format());
+      encode_next_table(content);
     }
   }
   if (!has_unwritten_tables(content) && !all_content_encoded_) {

@@ -51,7 +51,7 @@ class HintFileWriter {
  private:
   void create(const Content& content, Store& store, Output out);
   [[nodiscard]] bool has_unwritten_tables(const Content& content) const;
-  void encode_next_table(const Content& content, u16 format);
+  void encode_next_table(const Content& content);
 
   FileWriter file_;
   HintEncoder encoder_{0};

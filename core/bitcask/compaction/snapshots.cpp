@@ -81,9 +81,8 @@ void Snapshotter::freeze(LogIndex index, std::vector<std::byte>&& state, MergedF
 }
 
 bool Snapshotter::write_frozen_keys(Instant now, const Records& records, Store& store, Output out) {
-  const bool separate_state_hint = has_frozen_keys(records) &&
-                                   store.newest_format() > kSmallLengthsFormat &&
-                                   state_.size() > store.bounds().inline_state_bytes_max;
+  const bool separate_state_hint =
+      has_frozen_keys(records) && state_.size() > store.bounds().inline_state_bytes_max;
   // If the hint of the unmodified keys leaves no space for the other hints and the manifest, give
   // it up. The others alone are an incremental snapshot.
   const bool can_fall_back =

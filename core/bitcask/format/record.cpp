@@ -139,8 +139,4 @@ bool is_mark_of(const RecordLocation& mark, Bytes key, Bytes value) {
   return mark == mark_with(load_le<u32>(record.data()));
 }
 
-u64 to_legacy_location(u64 packed) {
-  return (packed & kLengthCodeMask) > kSmallLengthCodeBase ? packed & ~kLengthCodeMask : packed;
-}
-
 }  // namespace snowflk::bitcask

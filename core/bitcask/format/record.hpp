@@ -132,8 +132,6 @@ inline constexpr u16 kMarkChecksumsFormat = 4;
 /// The first metadata format version whose hints store small record lengths and
 /// `kCorruptValueLocation`.
 inline constexpr u16 kSmallLengthsFormat = 2;
-/// Converts a packed location to the older hint format, which omits the length of small records.
-[[nodiscard]] u64 to_legacy_location(u64 packed);
 
 inline constexpr unsigned kSegmentBits = 28;
 inline constexpr unsigned kOffsetBits = 27;  // in units of kRecordAlign

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <optional>
 #include <vector>
 
 #include "core/base/bounds.hpp"
@@ -26,15 +25,13 @@ struct StoreOptions {
   u64 cache_bytes = 64ULL << 20;   // capacity of the cache of recent entries
   u64 entropy = 0;                 // salts the checksums of this incarnation's segments
   bool bootstrap = false;          // an empty directory may be initialised
-  bool has_ids = true;             // a new directory gets an id (directory_ids.hpp)
+  u16 first_format = 0;            // format version of a new directory
   u16 meta_format = kMetaFormat;   // newest format version to accept (meta.hpp)
   u64 first_free_file_number = 1;  // lowest file number that is safe to allocate
   BatchId synced = {};             // when reopening: the previous Store::synced()
   NodeBounds bounds = {};
   bool segment_per_entry = false;  // lets the log be compacted at any index
-  /// The id of the directory, for the records of LOG_END (log_end.hpp). Without one, that file is
-  /// neither read nor written.
-  std::optional<u64> directory{};
+  u64 directory = 0;  // the id of the directory, for the records of LOG_END (log_end.hpp)
 };
 
 }  // namespace snowflk::bitcask

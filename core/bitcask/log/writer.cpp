@@ -107,9 +107,9 @@ void Writer::write_batch(const BatchContext& context, BatchHeader& header,
 }
 
 // A sync marker holds no data, so losing it alone must not count as corruption.
-std::optional<LogEndRecord> Writer::log_end_record(std::optional<u64> directory) const {
-  if (!directory || in_flight_batch_.is_sync_marker) return std::nullopt;
-  return LogEndRecord{.directory = *directory,
+std::optional<LogEndRecord> Writer::log_end_record(u64 directory) const {
+  if (in_flight_batch_.is_sync_marker) return std::nullopt;
+  return LogEndRecord{.directory = directory,
                       .batch = {segment_.incarnation, in_flight_batch_.sequence},
                       .segment = segment_.segment,
                       .offset = in_flight_batch_.offset,

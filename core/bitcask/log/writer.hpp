@@ -25,7 +25,7 @@ struct BatchContext {
   Term term;
   NodeId vote;
   LogIndex commit;
-  std::optional<u64> directory;  // as in `StoreOptions`
+  u64 directory = 0;  // as in `StoreOptions`
 };
 
 /// The batch in flight.
@@ -99,7 +99,7 @@ class Writer {
   /// `in_flight_batch()` stays valid until `complete_batch()` is called.
   [[nodiscard]] bool is_batch_synced(u64 up_to) const;
   /// The record for LOG_END that names the batch in flight, if there is to be one.
-  [[nodiscard]] std::optional<LogEndRecord> log_end_record(std::optional<u64> directory) const;
+  [[nodiscard]] std::optional<LogEndRecord> log_end_record(u64 directory) const;
   void complete_batch();
   /// Removes the entries at and after `from`.
   void truncate(LogIndex from, u64 ticket);

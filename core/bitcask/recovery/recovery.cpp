@@ -286,7 +286,7 @@ void Recovery::on_manifest_read(Output out) {
 
 void Recovery::read_log_end(Output out) {
   const auto size = listed_file_size(kLogEndFile);
-  if (!options_.directory || !size) return begin_segments(out);
+  if (!size) return begin_segments(out);
   step_ = RecoveryStep::log_end;
   read(kLogEndFile, 0, std::min(*size, kLogEndBytes), out);
 }
@@ -361,7 +361,7 @@ void Recovery::on_end_of_file(Output out) {
       return on_manifest_read(out);
     }
     case RecoveryStep::log_end:
-      log_end_ = decode_log_end(buffer_, options_.directory.value_or(0));
+      log_end_ = decode_log_end(buffer_, options_.directory);
       return begin_segments(out);
     case RecoveryStep::segments:
       if (!scanning_ && !begin_segment(out)) return;

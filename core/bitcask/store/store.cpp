@@ -93,9 +93,8 @@ void Store::on_metadata_durable(Output out) {
     // queued behind this write.
     if (recovery_.faulty_meta_files_mask() != 0) meta_.force_new_generation(out);
     // Never store a vote in metadata generation 2: if its slots were zeroed, recovery would accept
-    // generation 1 as the newest and lose the vote. So write generation 2 now. Stores without
-    // LOG_END emulate older releases, and skip this.
-    if (meta_.durable().generation == 1 && options_.directory) meta_.force_new_generation(out);
+    // generation 1 as the newest and lose the vote. So write generation 2 now.
+    if (meta_.durable().generation == 1) meta_.force_new_generation(out);
     write_recovery_batch(out);
   }
   const bool recovery_batch_durable = state_ == StoreState::opening && writer_.durable_batch() != 0;
@@ -200,8 +199,9 @@ void Store::begin_incarnation(Output out) {
   meta_.erase_next_slot(recovery_.meta_files_with_unreadable_slot(), out);
   meta_.set_hard_state(term, vote, 0);
   meta_.set_incarnation(incarnation.next());
-  const bool has_ids = meta.has_ids || (meta.generation == 0 && options_.has_ids);
+  const bool has_ids = meta.has_ids || meta.generation == 0;
   if (has_ids) meta_.set_has_ids();
+  if (meta.generation == 0) meta_.set_format(options_.first_format, 0);
 
   const LogIndex snapshot = recovery_.manifest().snapshot;
   recovered_ = Recovered{.term = term,
@@ -322,9 +322,7 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   log_end_.flush(now, is_log_idle(), out);
 }
 
-void Store::close() {
-  if (options_.directory) log_end_.close();
-}
+void Store::close() { log_end_.close(); }
 
 void Store::maybe_write_batch(LogIndex commit, Output out) {
   const BatchBuffer& batch_buffer = writer_.batch_buffer();

@@ -271,7 +271,6 @@ class Store {
 
   /// The durable metadata format version. Programs that do not support it reject the directory.
   [[nodiscard]] u16 format() const { return meta_.durable().format; }
-  [[nodiscard]] u16 newest_format() const { return options_.meta_format; }
   /// The last compacted index.
   [[nodiscard]] LogIndex floor() const { return entries_.floor(); }
 

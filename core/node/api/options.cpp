@@ -22,9 +22,6 @@ std::optional<std::string> validate_members(const Options& options) {
     return "the member list contains a duplicate id";
   }
   if (options.voters.front().nobody()) return "a member has the id 0; ids start at 1";
-  if (options.joins && options.version < raft::kWholeRaftSince) {
-    return "this node's protocol version is too old to join an existing cluster";
-  }
   if (!options.joins && !std::ranges::binary_search(options.voters, options.self)) {
     return "the node's id is not among the initial members, and the node is not set to join";
   }
@@ -81,6 +78,10 @@ static_assert(std::ranges::any_of(kBoundRows, [](const BoundRow& row) {
 }  // namespace
 
 std::optional<std::string> invalid(const Options& options) {
+  if (options.version < wire::kPreviousProtocolVersion ||
+      options.version > wire::kProtocolVersion) {
+    return "the protocol version must be that of this release or the previous one";
+  }
   if (auto error = validate_members(options)) return error;
   if (auto error = validate_timeouts(options)) return error;
   if (auto error = validate_sizes(options)) return error;

@@ -53,55 +53,26 @@ struct Options {
   bool leader_stickiness = true;
   /// Use joint consensus even for single-voter changes. Only the simulator disables this.
   bool joint_changes = true;
-  /// Exchange directory ids with peers on every start, not only during bootstrap. Disabled in
-  /// simulations that preassign the ids.
-  bool always_sends_handshake = true;
-  /// The node's protocol version (core/node/membership/versions.hpp). The simulator lowers it to
-  /// emulate older releases, which disables all newer features.
+  /// The highest protocol version that the node offers (core/node/membership/versions.hpp). The
+  /// simulator lowers it to `wire::kPreviousProtocolVersion` to test rolling upgrades.
   u16 version = wire::kProtocolVersion;
-  /// The cluster's protocol version until a log entry activates another. Real clusters use the
-  /// default, which predates version negotiation; only the simulator starts with a newer one.
+  /// The next two options let a simulated script begin with a cluster that has already formed: its
+  /// nodes know each other's directory ids, and its log needs no version entry. A real cluster
+  /// sends the handshake on every connection, and uses the base version until an entry activates
+  /// another, because a joining node may replay the log of any release.
+  bool always_sends_handshake = true;
   u16 first_version = wire::kBaseProtocolVersion;
-  /// Enables snapshots and merges of files with mostly dead records. Disabled in some simulations.
+  /// Enables snapshots and merges of files with mostly dead records. Disabled in a read-only store.
   bool compacts = true;
-  /// Enable repair of corruption from peers, and the disk space reserve. Disabled in some
-  /// simulations.
-  bool repairs = true;
+  /// Keeps a reserve of disk space, and a copy of each hint file. Disabled in a read-only store and
+  /// in offline tools.
   bool reserves = true;
-  /// Keep a redundant copy of each hint file (core/bitcask/compaction/hint_copies.hpp). Disabled in
-  /// some simulations.
-  bool copies_hints = true;
-  /// Record the durable end of the log in a separate file, so that recovery notices a lost tail
-  /// (core/bitcask/format/log_end.hpp). Disabled in simulations of older releases.
-  bool records_log_end = true;
-  /// Derive entry timestamps from the wall clocks of a majority instead of the leader's alone.
-  /// Disabled in some simulations.
-  bool agrees_on_time = true;
   /// Compact the log only on a `Compact` input, and exactly up to the requested index. Each entry
   /// then occupies a segment, so this only suits short scripted runs.
   bool compacts_on_request = false;
 
   bool check_expensive_invariants = false;  // O(n) checks, enabled in the simulator
 };
-
-/// Whether the protocol version gives each data directory a random id, which exposes a member that
-/// has lost its disk (core/node/membership/member_directories.hpp).
-constexpr bool supports_directory_ids(const Options& options) {
-  return options.version >= wire::kMinVersionOf<wire::Introduction>;
-}
-
-/// Whether the protocol version supports replica consistency checks and detects rolled-back data
-/// directories.
-constexpr bool supports_consistency_checks(const Options& options) {
-  return options.version >= wire::CompareRequest::kMinProtocolVersion;
-}
-
-/// Whether the protocol version verifies that members are reachable before a membership change or a
-/// leadership transfer.
-constexpr bool checks_reachability(const Options& options) { return options.version >= 6; }
-
-/// Whether the protocol version batches the entries of simultaneous requests into one message.
-constexpr bool batches_proposals(const Options& options) { return options.version >= 6; }
 
 /// The on-disk metadata format version that makes binaries older than protocol `version` refuse a
 /// data directory. Protocol versions up to `wire::kBaseProtocolVersion` share format 0.

@@ -39,28 +39,24 @@ inline u64 entry_cache_bytes(const Options& options) {
 }
 
 inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, u64 directory) {
-  return bitcask::StoreOptions{
-      .cluster = options.cluster,
-      .node = options.self,
-      .members = options.voters,
-      .segment_bytes = options.segment_bytes,
-      .batch_bytes_max = options.batch_bytes_max,
-      .cache_bytes = entry_cache_bytes(options),
-      .entropy = entropy,
-      .bootstrap = options.bootstrap,
-      .has_ids = supports_directory_ids(options),
-      .meta_format = meta_format_of(options.version),
-      .bounds = options.bounds,
-      .segment_per_entry = options.compacts_on_request,
-      .directory = options.records_log_end ? std::optional{directory} : std::nullopt};
+  return bitcask::StoreOptions{.cluster = options.cluster,
+                               .node = options.self,
+                               .members = options.voters,
+                               .segment_bytes = options.segment_bytes,
+                               .batch_bytes_max = options.batch_bytes_max,
+                               .cache_bytes = entry_cache_bytes(options),
+                               .entropy = entropy,
+                               .bootstrap = options.bootstrap,
+                               .first_format = meta_format_of(options.first_version),
+                               .meta_format = meta_format_of(options.version),
+                               .bounds = options.bounds,
+                               .segment_per_entry = options.compacts_on_request,
+                               .directory = directory};
 }
 
 /// Derives the entropy for a directory id. Clients can read the id, so `entropy`, which also seeds
-/// the hash tables, is hashed first. Emulated older releases skip the hash, so that the ids in
-/// existing journals and saved runs stay valid.
-inline u64 directory_id_entropy(const Options& options, u64 entropy) {
-  return options.records_log_end ? siphash13({}, entropy, 2) : entropy;
-}
+/// the hash tables, is hashed first.
+inline u64 directory_id_entropy(u64 entropy) { return siphash13({}, entropy, 2); }
 
 inline bitcask::Records::Options records_options(const Options& options, u64 entropy) {
   return {.cache_bytes = options.value_cache_bytes - entry_cache_bytes(options),

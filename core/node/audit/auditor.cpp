@@ -6,13 +6,11 @@ namespace snowflk::node {
 
 void Auditor::make_progress(const Context& context, Membership& membership) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  if (!supports_consistency_checks(context.options)) return;
   sync_members(membership);
   if (context.is_only_member()) return clear_divergence(context, membership);
   const NodeId self = context.options.self;
-  const bool is_leader =
-      context.is_leader() && context.members.has(self) &&
-      membership.is_version_active(*context.raft, wire::CompareRequest::kMinProtocolVersion);
+  const bool is_leader = context.is_leader() && context.members.has(self) &&
+                         membership.is_version_active(*context.raft, machine::kFullStateMinVersion);
   const auto participates = [&](NodeId peer) {
     return context.peers().epoch(peer) != 0 && !membership.directories().refuses(peer) &&
            !membership.versions().refuses(peer);

@@ -132,21 +132,14 @@ std::expected<raft::Configuration, std::string> Membership::configuration_after_
 
 bool Membership::is_unreachable(const Context& context, NodeId member) {
   constexpr i64 kMissedHeartbeatsUntilUnreachable = 4;
-  if (!checks_reachability(context.options)) return false;
   const Duration silence = context.now - context.raft->progress(member).last_contact;
   return context.peers().epoch(member) == 0 ||
          silence > context.options.heartbeat_interval * kMissedHeartbeatsUntilUnreachable;
 }
 
-/// A majority must support leadership transfer: older versions ignore `TransferVote`.
 bool Membership::is_transfer_candidate(const Context& context, NodeId member) const {
-  const auto supports_transfer = [&](NodeId peer) {
-    return versions_.of(peer) >= raft::kWholeRaftSince;
-  };
-  return supports_transfer(self_) && supports_transfer(member) &&
-         members_.holds_for_majority(supports_transfer) && !directories_.refuses(member) &&
-         context.raft->answers(context.now, member) && !is_unreachable(context, member) &&
-         context.peers().has_space(member, context.now);
+  return !directories_.refuses(member) && context.raft->answers(context.now, member) &&
+         !is_unreachable(context, member) && context.peers().has_space(member, context.now);
 }
 
 NodeId Membership::successor(const Context& context, std::span<const NodeId> excluded) const {

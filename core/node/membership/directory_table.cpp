@@ -49,17 +49,4 @@ std::optional<PeerHandshake> PeerHandshake::of(NodeId from, const wire::Director
                                  .known_directories = *std::move(known_directories)}};
 }
 
-std::optional<PeerHandshake> PeerHandshake::of(NodeId from, const wire::Introduction& peer_message,
-                                               const std::vector<NodeId>& initial_members) {
-  auto table = DirectoryTable::of(peer_message.as_of, initial_members, peer_message.ids);
-  if (!table || table->find(from) == nullptr) return std::nullopt;
-  const u64 own = table->id_of(from);
-  return PeerHandshake{.from = from,
-                       .term = peer_message.term,
-                       .own = own,
-                       .begun = peer_message.begun,
-                       .early = peer_message.early,
-                       .table = *std::move(table)};
-}
-
 }  // namespace snowflk::node

@@ -34,7 +34,7 @@ struct DirectoryTable {
 };
 
 /// A peer's announcement of directory ids on the current connection, decoded from
-/// `wire::Directories` or the older `wire::Introduction`.
+/// `wire::Directories`.
 struct PeerHandshake {
   NodeId from{};
   Term term{};
@@ -48,8 +48,6 @@ struct PeerHandshake {
 
   /// Returns nullopt if the message is malformed.
   static std::optional<PeerHandshake> of(NodeId from, const wire::Directories& peer_message);
-  static std::optional<PeerHandshake> of(NodeId from, const wire::Introduction& peer_message,
-                                         const std::vector<NodeId>& initial_members);
 };
 
 }  // namespace snowflk::node

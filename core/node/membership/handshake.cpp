@@ -1,4 +1,4 @@
-// The handshake ("introduction") in which members exchange their data directory ids.
+// The handshake in which members exchange their data directory ids.
 #include "core/node/api/part_options.hpp"
 #include "core/node/membership/membership.hpp"
 
@@ -17,10 +17,9 @@ Membership::Membership(const Options& options)
 
 void Membership::open(const Context& context, const Booted& input) {
   const Options& options = context.options;
-  if (!supports_directory_ids(options)) return directories_.disable_id_checks();
   ids_writer_.open(input.files, input.ids);
   directories_.open(
-      bitcask::decode_directory_ids(input.ids), directory_id_entropy(options, input.entropy),
+      bitcask::decode_directory_ids(input.ids), directory_id_entropy(input.entropy),
       options.version >= wire::OtherHistory::kMinProtocolVersion ? context.wall : WallTime{});
   if (options.clears_suspected_divergence) directories_.set_suspect_slice(0);
 }
@@ -36,24 +35,15 @@ void Membership::wait_for_cluster(const Context& context) {
 void Membership::send_handshake(const Context& context, NodeId to) {
   const bool damaged = context.phase == Phase::refusing;
   if (context.phase != Phase::running && context.phase != Phase::waiting && !damaged) return;
-  if (!supports_directory_ids(context.options) || !directories_.has_stored_id()) return;
+  if (!directories_.has_stored_id()) return;
   if (context.phase == Phase::waiting && directories_.begun()) {
     return;  // Raft has not started, so there is no term to report yet.
   }
   const Term term = context.raft ? context.term() : Term{};
-  const bool asks = directories_.announced_id_of(to) == 0;
-  if (context.options.version >= wire::Directories::kMinProtocolVersion) {
-    wire::Directories peer_message = directories_.directories(term, handshake_buffer_);
-    peer_message.damaged = damaged;
-    peer_message.asks = asks;
-    context.send(to, peer_message);
-    if (!asks && versions_.of(to) >= wire::Directories::kMinProtocolVersion) return;
-  }
-  // Older versions would mistake a corrupt node's term for the current term.
-  if (damaged) return;
-  if (const auto peer_message = directories_.make_legacy_handshake(term, handshake_buffer_)) {
-    context.send(to, *peer_message);
-  }
+  wire::Directories handshake = directories_.directories(term, handshake_buffer_);
+  handshake.damaged = damaged;
+  handshake.asks = directories_.announced_id_of(to) == 0;
+  context.send(to, handshake);
 }
 
 void Membership::send_handshake_to_all(const Context& context) {
@@ -81,22 +71,9 @@ void Membership::on_peer_down(NodeId peer) {
   versions_.forget_non_member(peer);
 }
 
-std::optional<PeerHandshake> Membership::decode_handshake(const Context& context,
-                                                          const wire::Frame& frame) const {
-  if (const auto* peer_message = std::get_if<wire::Directories>(&frame.body)) {
-    return PeerHandshake::of(frame.from, *peer_message);
-  }
-  const auto* peer_message = std::get_if<wire::Introduction>(&frame.body);
-  const bool sends_both_formats =
-      std::min(frame.minor, context.options.version) >= wire::Directories::kMinProtocolVersion;
-  if (peer_message == nullptr || sends_both_formats) return std::nullopt;
-  return PeerHandshake::of(frame.from, *peer_message, initial_members_.ids());
-}
-
 bool Membership::on_directory_handshake(const Context& context, const PeerHandshake& peer_message,
                                         bool asks) {
-  if (context.phase == Phase::running && supports_consistency_checks(context.options) &&
-      directories_.is_replaced(peer_message)) {
+  if (context.phase == Phase::running && directories_.is_replaced(peer_message)) {
     return false;
   }
   const NodeId from = peer_message.from;
@@ -124,9 +101,7 @@ bool Membership::on_directory_handshake(const Context& context, const PeerHandsh
   const bool is_behind =
       newly_refused ||
       (peer_message.begun && peer_message.table.as_of < directories_.durable_table_index());
-  if (should_reply || (is_behind && supports_consistency_checks(context.options))) {
-    send_handshake(context, from);
-  }
+  if (should_reply || is_behind) send_handshake(context, from);
   return true;
 }
 
@@ -137,12 +112,8 @@ bool Membership::awaits_handshake(const Context& context, const wire::Frame& fra
   if (!context.options.always_sends_handshake || directories_.announced_id_of(frame.from) != 0) {
     return false;
   }
-  if (std::min(frame.minor, context.options.version) < wire::Directories::kMinProtocolVersion) {
-    return false;
-  }
   if (std::holds_alternative<wire::Forward>(frame.body) ||
-      std::holds_alternative<wire::ForwardReply>(frame.body) ||
-      std::holds_alternative<wire::Introduction>(frame.body)) {
+      std::holds_alternative<wire::ForwardReply>(frame.body)) {
     return false;
   }
   if (context.now >= next_handshake_request_at_) {
@@ -160,10 +131,6 @@ void Membership::probe_for_rollback(const Context& context, NodeId from,
   const Term term = context.term();
   if (reply.success || reply.term != term || !context.is_leader()) return;
   if (!members_.has(from)) return;
-  if (!supports_consistency_checks(context.options) ||
-      versions_.of(from) < wire::LastAcknowledged::kMinProtocolVersion) {
-    return;
-  }
   const LogIndex match = context.raft->progress(from).match_index;
   if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
   context.send(from,
@@ -193,7 +160,7 @@ void Membership::persist_directory_ids(const Context& context) {
   const bool must_write_ids =
       phase != Phase::stopped && directories_.must_persist_rollback_or_divergence();
   if (phase != Phase::running && phase != Phase::waiting && !must_write_ids) return;
-  if (!supports_directory_ids(context.options) || ids_writer_.busy()) return;
+  if (ids_writer_.busy()) return;
   if (const auto ids = directories_.begin_persist()) ids_writer_.write(*ids, context.out());
 }
 

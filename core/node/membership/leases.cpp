@@ -7,17 +7,14 @@
 
 namespace snowflk::node {
 
-/// Older versions cannot read an ids file that holds a lease duration, so none is stored until the
-/// log contains the version entry that enables leases.
 void Membership::raise_lease_duration(const Context& context, Duration requested) {
-  if (versions_.needed() < raft::kWholeRaftSince) return;
   const Duration promise = std::min(requested, context.options.election_timeout_min);
   directories_.set_lease_duration(std::max(directories_.promise(), promise));
 }
 
 void Membership::allow_leases(const Context& context, raft::Raft& raft) {
   const Options& options = context.options;
-  if (options.leases && is_version_active(raft, raft::kWholeRaftSince)) raft.use_leases();
+  if (options.leases) raft.use_leases();
   if (directories_.promise() == Duration{}) return;
   // A previous run with longer timeouts may have stored a longer lease duration. Lower it once the
   // lease has expired.

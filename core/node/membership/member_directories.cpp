@@ -192,8 +192,7 @@ bool MemberDirectories::has_bootstrapped_after(WallTime time) const {
 
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
-  // Accept a member that has sent no handshake. Old versions never send one, and for newer ones
-  // `Membership::awaits_handshake()` filters the messages.
+  // `Membership::awaits_handshake()` filters the messages of a member that has sent no handshake.
   const PeerHandshake* handshake = handshake_of(member);
   if (handshake == nullptr) return false;
   if (handshake->begun && handshake->restored != restored()) {
@@ -275,19 +274,6 @@ wire::Directories MemberDirectories::directories(Term term, std::vector<std::byt
           .begun = durable_state_.begun,
           .early = durable_state_.early,
           .members = scratch};
-}
-
-std::optional<wire::Introduction> MemberDirectories::make_legacy_handshake(
-    Term term, std::vector<std::byte>& scratch) const {
-  if (durable_state_.table.has_membership_changed() || !is_initial_member(identity_.node)) {
-    return std::nullopt;
-  }
-  durable_state_.table.encode_directory_ids(scratch);
-  return wire::Introduction{.term = term,
-                            .as_of = durable_state_.table.as_of,
-                            .begun = durable_state_.begun,
-                            .early = durable_state_.early,
-                            .ids = scratch};
 }
 
 bool MemberDirectories::on_handshake(const PeerHandshake& peer_handshake) {

@@ -85,9 +85,6 @@ class MemberDirectories {
     return (durable_state_.begun && !latest_state_.begun) ||
            (latest_state_.state_has_diverged && !durable_state_.state_has_diverged);
   }
-  /// For protocol versions without directory ids: the node participates immediately and rejects no
-  /// peer.
-  void disable_id_checks() { durable_state_.begun = latest_state_.begun = true; }
   /// Whether the id of this node's directory is durable.
   [[nodiscard]] bool has_stored_id() const { return durable_state_.own != 0; }
 
@@ -132,9 +129,6 @@ class MemberDirectories {
 
   /// Builds the handshake message, from durable state only. `term` is the current term.
   [[nodiscard]] wire::Directories directories(Term term, std::vector<std::byte>& scratch) const;
-  /// Builds the handshake message for older versions, or nullopt if their format cannot express it.
-  [[nodiscard]] std::optional<wire::Introduction> make_legacy_handshake(
-      Term term, std::vector<std::byte>& scratch) const;
   /// Processes a peer's handshake. Returns true if this node should send a handshake in reply.
   bool on_handshake(const PeerHandshake& peer_handshake);
   /// Discards the handshake of `member`. A new connection may lead to a different directory.

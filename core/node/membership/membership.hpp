@@ -73,10 +73,6 @@ class Membership {
   void send_handshake_to_all(const Context& context);
   void on_peer_up(const Context& context, NodeId peer);
   void on_peer_down(NodeId peer);
-  /// Decodes the handshake in `frame`. Returns nullopt for other frames and for redundant
-  /// old-format handshakes.
-  [[nodiscard]] std::optional<PeerHandshake> decode_handshake(const Context& context,
-                                                              const wire::Frame& frame) const;
   /// Processes a handshake. `asks` is true if the sender wants a reply. Returns false if this
   /// node's directory has been replaced; the caller must then discard its id.
   [[nodiscard]] bool on_directory_handshake(const Context& context,
@@ -119,9 +115,10 @@ class Membership {
   [[nodiscard]] bool is_version_active(const raft::Raft& raft, u16 version) const {
     return versions_.in_use(raft.commit_index()) >= version;
   }
-  /// Whether compaction is enabled and the active protocol version supports snapshots.
-  [[nodiscard]] bool can_compact(const Options& options, const raft::Raft& raft) const {
-    return options.compacts && is_version_active(raft, wire::kMinVersionOf<wire::InstallSnapshot>);
+  /// Whether a snapshot may be taken at `applied`. This release cannot write the snapshots of
+  /// versions before `kFullStateMinVersion`, so an old log is first upgraded.
+  [[nodiscard]] bool can_compact(const Options& options, LogIndex applied) const {
+    return options.compacts && versions_.in_use(applied) >= machine::kFullStateMinVersion;
   }
   /// Must be called for every entry appended to the store.
   void track_appended_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind);

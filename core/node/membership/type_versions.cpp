@@ -17,10 +17,7 @@ bool has_applied_current_term(const Context& context) {
 
 void TypeVersions::send_version(const Context& context, NodeId peer, bool asks) const {
   const Options& options = context.options;
-  if (options.type->newest_version() == 1 ||
-      options.version < wire::TypeVersion::kMinProtocolVersion) {
-    return;
-  }
+  if (options.type->newest_version() == 1) return;
   context.send(peer, wire::TypeVersion{.newest = offered_version_,
                                        .mark = options.type->schema_hash(offered_version_),
                                        .asks = asks});

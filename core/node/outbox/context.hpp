@@ -55,11 +55,7 @@ struct Context {
   /// A merge that skips such a value marks its key as lost. A larger
   /// cluster has such keys only if it inherited them from a backup or from its time as a single
   /// voter, so its replicas agree on them.
-  [[nodiscard]] bool tolerates_corrupt_values() const {
-    constexpr u16 kCorruptValueMarkersMinVersion = 5;
-    static_assert(meta_format_of(kCorruptValueMarkersMinVersion) == bitcask::kSmallLengthsFormat);
-    return is_only_voter() && options.version >= kCorruptValueMarkersMinVersion;
-  }
+  [[nodiscard]] bool tolerates_corrupt_values() const { return is_only_voter(); }
   [[nodiscard]] Term term() const { return raft->hard_state().current_term; }
   /// Whether `index` is committed, or the log has an entry of `entry_term` there. "If existing log
   /// entry has same index and term as snapshot's last included entry, retain log entries following

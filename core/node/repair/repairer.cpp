@@ -13,9 +13,7 @@ void Repairer::cancel() {
 
 // ---- The damaged node --------------------------------------------------------------------------
 
-bool Repairer::can_repair(const Options& options, const Membership& membership,
-                          const bitcask::Store& store) const {
-  if (!options.repairs) return false;
+bool Repairer::can_repair(const Membership& membership, const bitcask::Store& store) const {
   // The node's own vote cannot be recovered from a peer.
   const bitcask::Corruption* corruption = store.corruption();
   if (corruption == nullptr || corruption->rule == bitcask::rules::kConflictingVotes) return false;
@@ -96,7 +94,6 @@ bool Repairer::accepts_chunk(const wire::InstallSnapshot& part) {
 
 void Repairer::begin_discarding_data(const Context& context) {
   SNOWFLK_ASSERT(!is_discarding_data());
-  SNOWFLK_ASSERT(context.options.repairs);
   context.emit(DataDropped{});
   data_discarder_.begin();
   context.store.mark_data_dropped();
@@ -122,10 +119,7 @@ void Repairer::on_damaged_peer(const Context& context, NodeId peer) {
 
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
-  if (!options.repairs || options.scrub_interval == Duration{0}) return;
-  // Never scrub if the quorum needs this node and the cluster cannot grow, as before protocol
-  // version 5.
-  if (!supports_consistency_checks(options) && !context.members.can_spare(options.self)) return;
+  if (options.scrub_interval == Duration{0}) return;
   scrubber_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
 }
 

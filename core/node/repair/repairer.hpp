@@ -27,8 +27,7 @@ class Repairer {
   // ---- The damaged node ----------------------------------------------------------------------
 
   /// Whether the corruption that the store reported may be repairable.
-  [[nodiscard]] bool can_repair(const Options& options, const Membership& membership,
-                                const bitcask::Store& store) const;
+  [[nodiscard]] bool can_repair(const Membership& membership, const bitcask::Store& store) const;
   /// Requests the corrupt data from peers. Returns true once everything is repaired.
   /// REQUIRES: the store has finished its corruption scan.
   [[nodiscard]] bool make_progress(const Context& context, const Membership& membership,

@@ -15,36 +15,25 @@ i64 lag_ms_max(const Context& context) {
 
 }  // namespace
 
-void LogClock::send_clock_reading(const Context& context, const Versions& versions, NodeId to) {
-  if (uses_majority_clock(context) && versions.of(to) >= wire::ClockReading::kMinProtocolVersion) {
-    VoterClocks::send_clock_reading(context, to);
-  }
-}
-
-void LogClock::make_progress(const Context& context, const Versions& versions) {
-  if (!uses_majority_clock(context) || !context.is_leader()) return;
-  advance_to_majority_time(context, versions);
+void LogClock::make_progress(const Context& context) {
+  if (!context.is_leader()) return;
+  advance_to_majority_time(context);
   voter_clocks_.request_clock_readings(
-      context, versions, !is_synchronized(context) || context.now < jump_confirmation_deadline_);
+      context, !is_synchronized(context) || context.now < jump_confirmation_deadline_);
 }
 
-void LogClock::advance_to_majority_time(const Context& context, const Versions& versions) {
-  if (!uses_majority_clock(context) ||
-      (is_synchronized(context) && majority_time_computed_at_ == context.wall)) {
-    return;
-  }
+void LogClock::advance_to_majority_time(const Context& context) {
+  if (is_synchronized(context) && majority_time_computed_at_ == context.wall) return;
   majority_time_computed_at_ = context.wall;
-  auto majority_time = voter_clocks_.majority_time_lower_bound(context, versions);
-  const bool supports_probes = context.options.version >= wire::ClockProbe::kMinProtocolVersion;
-  if (supports_probes && majority_time &&
-      majority_time->value - current_time(context).value > kClockToleranceMs) {
+  auto majority_time = voter_clocks_.majority_time_lower_bound(context);
+  if (majority_time && majority_time->value - current_time(context).value > kClockToleranceMs) {
     // Confirm a large jump with fresh readings. Otherwise two clocks that were wrong at different
     // times could form a majority.
     if (context.now >= jump_confirmation_deadline_) {
       jump_confirmation_deadline_ = context.now + context.options.election_timeout_max;
       voter_clocks_.forget_before(context.now - context.options.heartbeat_interval / 2);
     }
-    majority_time = voter_clocks_.majority_time_lower_bound(context, versions);
+    majority_time = voter_clocks_.majority_time_lower_bound(context);
   }
   if (!majority_time) return;
   if (!is_synchronized(context)) excessive_lag_since_ = kNever;
@@ -56,23 +45,21 @@ void LogClock::advance_to_majority_time(const Context& context, const Versions& 
     base_log_time_ = *majority_time;
     base_instant_ = context.now;
   }
-  if (supports_probes) lead_ms_ = current_time(context).value - majority_time->value;
-  if (excessive_lag_since_ != kNever && lag_ms(context, versions) <= lag_ms_max(context)) {
+  lead_ms_ = current_time(context).value - majority_time->value;
+  if (excessive_lag_since_ != kNever && lag_ms(context) <= lag_ms_max(context)) {
     excessive_lag_since_ = kNever;
   }
 }
 
 // A client measures a TTL from when it sent the request. If the log's clock is 20 ms behind,
 // timestamping the command 20 ms later therefore yields the expiry time that the client expects.
-std::optional<Duration> LogClock::ttl_admission_delay(const Context& context,
-                                                      const Versions& versions, Instant arrived_at,
+std::optional<Duration> LogClock::ttl_admission_delay(const Context& context, Instant arrived_at,
                                                       i64 tolerance_ms) {
   SNOWFLK_ASSERT(is_synchronized(context) && arrived_at <= context.now);
-  if (!uses_majority_clock(context)) return Duration{0};
-  advance_to_majority_time(context, versions);
-  const i64 lag = lag_ms(context, versions);
+  advance_to_majority_time(context);
+  const i64 lag = lag_ms(context);
   if (lag <= tolerance_ms) return Duration{0};
-  voter_clocks_.request_clock_readings(context, versions, true);
+  voter_clocks_.request_clock_readings(context, true);
   if (lag - tolerance_ms <= lag_ms_max(context)) {
     return std::max(arrived_at + milliseconds(lag - tolerance_ms) - context.now, Duration{0});
   }
@@ -82,14 +69,11 @@ std::optional<Duration> LogClock::ttl_admission_delay(const Context& context,
 }
 
 WallTime LogClock::current_time(const Context& context) const {
-  return std::max(last_entry_timestamp_,
-                  uses_majority_clock(context)
-                      ? add_elapsed(base_log_time_, context.now - base_instant_)
-                      : context.wall);
+  return std::max(last_entry_timestamp_, add_elapsed(base_log_time_, context.now - base_instant_));
 }
 
-WallTime LogClock::timestamp(const Context& context, const Versions& versions) {
-  advance_to_majority_time(context, versions);
+WallTime LogClock::timestamp(const Context& context) {
+  advance_to_majority_time(context);
   last_entry_timestamp_ = current_time(context);
   return last_entry_timestamp_;
 }

@@ -30,16 +30,14 @@ class LogClock {
     majority_time_computed_at_ = {};
     return voter_clocks_;
   }
-  /// Sends the local wall clock time along with a vote, so that a new leader need not request it.
-  static void send_clock_reading(const Context& context, const Versions& versions, NodeId to);
   /// On the leader, advances to the majority's time and periodically requests new clock readings.
-  void make_progress(const Context& context, const Versions& versions);
+  void make_progress(const Context& context);
   /// Returns the timestamp for a new entry.
-  WallTime timestamp(const Context& context, const Versions& versions);
+  WallTime timestamp(const Context& context);
 
   /// Whether the leader has clock readings from a majority. Until then its time may be far behind.
   [[nodiscard]] bool is_synchronized(const Context& context) const {
-    return !uses_majority_clock(context) || synchronized_term_ == context.term();
+    return synchronized_term_ == context.term();
   }
   [[nodiscard]] WallTime current_time(const Context& context) const;
   [[nodiscard]] WallTime last_timestamp() const { return last_entry_timestamp_; }
@@ -61,21 +59,15 @@ class LogClock {
   /// starts now. Returns how much longer a command that arrived at `arrived_at` must wait so that
   /// its TTL loses at most `tolerance_ms`, or nullopt if a large lag has persisted.
   [[nodiscard]] std::optional<Duration> ttl_admission_delay(const Context& context,
-                                                            const Versions& versions,
                                                             Instant arrived_at, i64 tolerance_ms);
 
  private:
   /// Smaller differences between log time and the majority's time may be due to message delays.
   static constexpr i64 kClockToleranceMs = 1000;
 
-  static bool uses_majority_clock(const Context& context) {
-    return context.options.agrees_on_time &&
-           context.options.version >= wire::ClockReading::kMinProtocolVersion;
-  }
-  void advance_to_majority_time(const Context& context, const Versions& versions);
-  [[nodiscard]] i64 lag_ms(const Context& context, const Versions& versions) const {
-    return voter_clocks_.majority_time_upper_bound(context, versions).value -
-           current_time(context).value;
+  void advance_to_majority_time(const Context& context);
+  [[nodiscard]] i64 lag_ms(const Context& context) const {
+    return voter_clocks_.majority_time_upper_bound(context).value - current_time(context).value;
   }
 
   VoterClocks voter_clocks_;

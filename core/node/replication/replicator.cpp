@@ -38,14 +38,14 @@ std::span<const raft::ReadOutcome> Replicator::process_raft_output(
   }
   if (raft_output_.no_op != LogIndex{}) {
     store.append(raft_output_.no_op, context.term(), static_cast<u8>(raft::EntryKind::no_op),
-                 clock_.timestamp(context, membership.versions()), Bytes{});
+                 clock_.timestamp(context), Bytes{});
   }
   if (raft_output_.configured != LogIndex{}) {
     std::vector<std::byte> payload;
     context.raft->configuration().encode(payload);
     store.append(raft_output_.configured, context.term(),
-                 static_cast<u8>(raft::EntryKind::configuration),
-                 clock_.timestamp(context, membership.versions()), payload);
+                 static_cast<u8>(raft::EntryKind::configuration), clock_.timestamp(context),
+                 payload);
   }
 
   for (const raft::Event& event : raft_output_.events) {
@@ -83,7 +83,7 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
   }
   SNOWFLK_ASSERT(entry_infos_.size() == message.entry_count);
   std::vector<raft::Configuration> configurations;
-  if (accepts_entries && view.version() >= raft::kWholeRaftSince) {
+  if (accepts_entries && view.has_configurations()) {
     LogIndex index = message.prev_log_index;
     view.for_each([&](const wire::Entry& entry) {
       index = index.next();
@@ -105,8 +105,8 @@ LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membershi
                          : raft.propose(context.now, kind, size, raft_output_);
   SNOWFLK_ASSERT(index.has_value());
   has_unsent_proposals_ = is_batching_proposals_;
-  context.store.append(*index, context.term(), static_cast<u8>(kind),
-                       clock_.timestamp(context, membership.versions()), payload);
+  context.store.append(*index, context.term(), static_cast<u8>(kind), clock_.timestamp(context),
+                       payload);
   membership.track_appended_entry(context.store, *index, kind);
   SNOWFLK_ASSERT(context.store.last_index() == *index);
   return *index;

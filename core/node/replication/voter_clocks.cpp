@@ -15,11 +15,6 @@ void send_clock(const Context& context, NodeId to, const wire::Message& message)
   context.outbox.send_datagram(context.effects, to, message);
 }
 
-bool can_probe(const Context& context, const Versions& versions, NodeId peer) {
-  return std::min(context.options.version, versions.of(peer)) >=
-         wire::ClockProbe::kMinProtocolVersion;
-}
-
 }  // namespace
 
 WallTime add_elapsed(WallTime time, Duration elapsed) {
@@ -29,7 +24,6 @@ WallTime add_elapsed(WallTime time, Duration elapsed) {
 
 void VoterClocks::on_clock_reading(const Context& context, NodeId from,
                                    const wire::ClockReading& reading) {
-  if (reading.asks) return send_clock_reading(context, from);
   record_sample(context, from,
                 {.time = reading.wall, .asked = {}, .reply_received_at = context.now});
 }
@@ -55,62 +49,41 @@ void VoterClocks::send_clock_reading(const Context& context, NodeId to) {
   send_clock(context, to, wire::ClockReading{.wall = context.wall});
 }
 
-void VoterClocks::request_clock_readings(const Context& context, const Versions& versions,
-                                         bool urgent) {
+void VoterClocks::request_clock_readings(const Context& context, bool urgent) {
   SNOWFLK_ASSERT(context.is_leader());
   const Duration heartbeat = context.options.heartbeat_interval;
   const Duration poll_interval = urgent ? heartbeat / 2 : heartbeat * kHeartbeatsPerClockReading;
   if (context.now < last_clock_poll_at_ + poll_interval) return;
   last_clock_poll_at_ = context.now;
   for (const NodeId peer : context.members.ids()) {
-    if (peer == context.options.self ||
-        versions.of(peer) < wire::ClockReading::kMinProtocolVersion) {
-      continue;
-    }
-    if (can_probe(context, versions, peer)) {
-      send_clock(context, peer, wire::ClockProbe{context.term(), context.now, context.wall, true});
-    } else {
-      send_clock(context, peer, wire::ClockReading{.wall = context.wall, .asks = true});
-    }
+    if (peer == context.options.self) continue;
+    send_clock(context, peer, wire::ClockProbe{context.term(), context.now, context.wall, true});
   }
 }
 
 std::optional<VoterClocks::ClockSample> VoterClocks::of(const Context& context,
-                                                        const Versions& versions,
                                                         NodeId voter) const {
-  // Older versions do not report their clocks, and are assumed to agree with the leader.
-  const u16 version = versions.of(voter);
-  const bool assumed_in_sync =
-      version != 0 && version < wire::ClockReading::kMinProtocolVersion && !versions.refuses(voter);
-  if (voter == context.options.self || assumed_in_sync) {
-    return ClockSample{context.wall, context.now, context.now};
-  }
+  if (voter == context.options.self) return ClockSample{context.wall, context.now, context.now};
   const Duration age_max = context.options.heartbeat_interval * (2 * kHeartbeatsPerClockReading);
   const auto found = clock_samples_.find(voter);
   if (found == clock_samples_.end() || context.now - found->second.reply_received_at > age_max) {
     return std::nullopt;
   }
-  ClockSample sample = found->second;
-  if (!can_probe(context, versions, voter)) {
-    sample.asked = sample.reply_received_at;  // Round trip unknown.
-  }
-  return sample;
+  return found->second;
 }
 
-std::optional<WallTime> VoterClocks::majority_time_lower_bound(const Context& context,
-                                                               const Versions& versions) const {
+std::optional<WallTime> VoterClocks::majority_time_lower_bound(const Context& context) const {
   constexpr WallTime kNoReading{-1};
   const WallTime majority_wall_time = context.members.majority_reached([&](NodeId voter) {
-    const auto sample = of(context, versions, voter);
+    const auto sample = of(context, voter);
     return sample ? add_elapsed(sample->time, context.now - sample->reply_received_at) : kNoReading;
   });
   return majority_wall_time == kNoReading ? std::nullopt : std::optional{majority_wall_time};
 }
 
-WallTime VoterClocks::majority_time_upper_bound(const Context& context,
-                                                const Versions& versions) const {
+WallTime VoterClocks::majority_time_upper_bound(const Context& context) const {
   return context.members.majority_reached([&](NodeId voter) {
-    const auto sample = of(context, versions, voter);
+    const auto sample = of(context, voter);
     if (!sample || !sample->asked) return WallTime{INT64_MAX};
     return add_elapsed(sample->time, context.now - *sample->asked);
   });

@@ -4,7 +4,6 @@
 #include <map>
 #include <optional>
 
-#include "core/node/membership/versions.hpp"
 #include "core/node/outbox/context.hpp"
 
 namespace snowflk::node {
@@ -16,6 +15,7 @@ class VoterClocks {
  public:
   void on_clock_reading(const Context& context, NodeId from, const wire::ClockReading& reading);
   void on_probe(const Context& context, NodeId from, const wire::ClockProbe& probe);
+  /// Sends the local wall clock time along with a vote, so that a new leader need not request it.
   static void send_clock_reading(const Context& context, NodeId to);
   /// Discards the readings received before `time`.
   void forget_before(Instant time) {
@@ -23,16 +23,14 @@ class VoterClocks {
                   [&](const auto& entry) { return entry.second.reply_received_at < time; });
   }
   /// Requests clock readings from all members. Rate-limited; `urgent` shortens the interval.
-  void request_clock_readings(const Context& context, const Versions& versions, bool urgent);
+  void request_clock_readings(const Context& context, bool urgent);
 
   /// A lower bound on the time that a majority has reached, or nullopt without recent readings from
   /// a majority.
-  [[nodiscard]] std::optional<WallTime> majority_time_lower_bound(const Context& context,
-                                                                  const Versions& versions) const;
+  [[nodiscard]] std::optional<WallTime> majority_time_lower_bound(const Context& context) const;
   /// An upper bound on the time that a majority has reached. A voter without a reading could have
   /// any time, so the result may be INT64_MAX.
-  [[nodiscard]] WallTime majority_time_upper_bound(const Context& context,
-                                                   const Versions& versions) const;
+  [[nodiscard]] WallTime majority_time_upper_bound(const Context& context) const;
 
  private:
   /// A clock reading. The voter sampled `time` between the request (`asked`) and the reply
@@ -44,8 +42,7 @@ class VoterClocks {
     SNOWFLK_STATE(time, asked, reply_received_at);
   };
   void record_sample(const Context& context, NodeId from, const ClockSample& sample);
-  [[nodiscard]] std::optional<ClockSample> of(const Context& context, const Versions& versions,
-                                              NodeId voter) const;
+  [[nodiscard]] std::optional<ClockSample> of(const Context& context, NodeId voter) const;
 
   std::map<NodeId, ClockSample> clock_samples_;
   Instant last_clock_poll_at_;

@@ -14,19 +14,6 @@ bool needs_space(const machine::CommandInfo& command_info) {
   return !command_info.frees_space && !command_info.admin_command;
 }
 
-/// Re-encodes `command` for an older protocol version, so that it keeps working during a rolling
-/// upgrade. Returns an empty vector if no conversion applies.
-std::vector<std::byte> downgrade_command(const Requests::Dependencies& deps, Bytes command) {
-  const Context& context = deps.context;
-  const Versions& versions = deps.membership.versions();
-  if (versions.needed() == wire::kProtocolVersion) return {};
-  const u16 leader_version =
-      context.is_leader() ? versions.needed() : versions.of(context.raft->leader());
-  const u16 version = std::min(context.options.version,
-                               leader_version != 0 ? leader_version : wire::kProtocolVersion);
-  return context.replica.machine().downgrade_command(command, version);
-}
-
 std::span<const Bytes> needed_keys(std::span<const Bytes> declared_keys,
                                    const machine::CommandInfo& command_info) {
   return declared_keys.empty() && command_info.needs ? std::span{&*command_info.needs, 1}
@@ -66,24 +53,13 @@ Requests::AdmitResult Requests::admit(const Dependencies& deps, const Origin& or
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
 
-  const std::vector<std::byte> downgraded = downgrade_command(deps, command);
-  if (!downgraded.empty()) command = downgraded;
   const machine::Replica& replica = context.replica;
   const machine::CommandInfo command_info = replica.classify(command, context.options.version);
-  if (command_info.access == machine::Access::malformed) {
-    const bool needs_newer_version =
-        replica.classify(command, UINT16_MAX).access != machine::Access::malformed;
-    return needs_newer_version ? refuse("ERR unknown command") : fail(NodeError::malformed);
-  }
+  if (command_info.access == machine::Access::malformed) return fail(NodeError::malformed);
   if (const auto early_result = check_type_version(deps, origin, command, command_info)) {
     return *early_result;
   }
-  // Only the leader knows the current log time. A node that has just started may not know the
-  // active protocol version yet, but that is at most one below its own.
-  constexpr u16 kTimeMinVersion = wire::ClockReading::kMinProtocolVersion;
-  if (command_info.needs_time &&
-      (context.options.version > kTimeMinVersion ||
-       deps.membership.is_version_active(*context.raft, kTimeMinVersion))) {
+  if (command_info.needs_time) {  // Only the leader knows the current log time.
     return admit_time_dependent_read(deps, origin, command, command_info);
   }
   if (command_info.access == machine::Access::read) return admit_read(context, origin, command);

@@ -69,7 +69,7 @@ Requests::AdmitResult Requests::change_members(const Dependencies& deps, const O
   if (!next) return refuse(next.error());
   if (!has_space(deps, next->encoded_bytes())) return AdmitResult::wait;
   raft::Output& output = deps.replicator.raft_output();
-  if (checks_reachability(context.options) && !deps.raft->refusal_of(context.now, *next)) {
+  if (!deps.raft->refusal_of(context.now, *next)) {
     const auto is_connected = [&](NodeId member) {
       return member == context.options.self || context.peers().epoch(member) != 0;
     };

@@ -69,8 +69,7 @@ std::optional<Requests::AdmitResult> Requests::check_clock_lag(
   if (command_info.shortest_ttl_ms == 0) return std::nullopt;
   const i64 tolerance_ms = command_info.shortest_ttl_ms / kTtlToleranceDivisor + kTickMs;
   const Instant arrived_at = parked_requests_.first_arrival_time(context.now);
-  const auto wait = deps.replicator.clock().ttl_admission_delay(context, deps.membership.versions(),
-                                                                arrived_at, tolerance_ms);
+  const auto wait = deps.replicator.clock().ttl_admission_delay(context, arrived_at, tolerance_ms);
   if (wait == Duration{0}) return std::nullopt;
   if (wait) {
     retry_at_ = context.now + *wait;

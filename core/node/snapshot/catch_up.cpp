@@ -42,10 +42,6 @@ bool CatchUp::follower_needs_snapshot(const Context& context) {
 void CatchUp::make_progress(const Context& context, const Membership& membership,
                             const NodeStatus& node_status) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  const LogIndex snapshot = context.store.snapshot();
-  const auto can_split_state = [&] {
-    return membership.is_version_active(*context.raft, wire::kMinVersionOf<wire::InstallState>);
-  };
   rebuild_requests_.expire(context.now, context.term());
   if (context.is_leader()) check_lagging_followers(context, membership, node_status);
   if (is_transfer_obsolete(context, node_status)) sender_.end(context.store);
@@ -53,16 +49,11 @@ void CatchUp::make_progress(const Context& context, const Membership& membership
                                                                  kSilentFollowerElectionTimeouts)) {
     abort_snapshot_send(context, SnapshotAbortReason::silent);
   }
-  if (!refused_install_.peer.nobody() &&
-      (can_split_state() ||
-       !should_send_snapshot(context, node_status, refused_install_.peer, snapshot))) {
-    refused_install_ = {};  // The install is possible now, or is not needed any more.
-  }
   if (const NodeId next = next_recipient(context, node_status); !next.nobody()) {
     last_snapshot_recipient_ = next;
     sender_.begin(next, membership.directories().own(), context.now, context.store);
   }
-  if (sender_.active()) send_chunk(context, can_split_state());
+  if (sender_.active()) send_chunk(context);
   update_extra_retained_segments(context.store);
 }
 
@@ -79,8 +70,7 @@ bool CatchUp::is_transfer_obsolete(const Context& context, const NodeStatus& nod
 /// The follower to which a transfer can begin now, if any. Serves followers round-robin, so that an
 /// unresponsive one cannot starve the others.
 NodeId CatchUp::next_recipient(const Context& context, const NodeStatus& node_status) const {
-  if (!context.is_leader() || sender_.active() || !node_status.has_snapshot ||
-      refused_install_.index == context.store.snapshot()) {
+  if (!context.is_leader() || sender_.active() || !node_status.has_snapshot) {
     return {};
   }
   const auto awaits_snapshot = [&](NodeId voter) {
@@ -100,14 +90,11 @@ NodeId CatchUp::next_recipient(const Context& context, const NodeStatus& node_st
   return earlier != after ? *earlier : NodeId{};
 }
 
-/// `can_split_state` is true if all members accept a large state split across several chunks.
-void CatchUp::send_chunk(const Context& context, bool can_split_state) {
+void CatchUp::send_chunk(const Context& context) {
   SNOWFLK_ASSERT(context.is_leader());
   SNOWFLK_ASSERT(sender_.active());
-  const u64 piece_bytes =
-      can_split_state ? std::max(kStateChunkBytesMin,
-                                 context.options.bounds.state_bytes_max / kChunkCountAtMaxStateSize)
-                      : UINT64_MAX;
+  const u64 piece_bytes = std::max(
+      kStateChunkBytesMin, context.options.bounds.state_bytes_max / kChunkCountAtMaxStateSize);
   const auto part = sender_.make_progress(
       context.now, context.options.heartbeat_interval * kChunkResendHeartbeats, piece_bytes,
       context.store, context.out());
@@ -120,21 +107,9 @@ void CatchUp::send_chunk(const Context& context, bool can_split_state) {
                                       .part = part->number,
                                       .done = part->done,
                                       .data = part->data};
-  if (part->piece) {
-    SNOWFLK_ASSERT(can_split_state);
-    return context.send(
-        to, wire::InstallState{
-                .part = message, .offset = part->piece->offset, .hash = part->piece->hash});
-  }
-  if (wire::kFrameHeaderBytes + trace::encoded_size(message) <= wire::kFrameBytesMax) {
-    return context.send(to, message);
-  }
-  refused_install_ = {
-      .peer = to,
-      .index = index,
-      .reason = text_of(std::vector{to}) + " needs a snapshot, but a state machine state over " +
-                "8 MiB cannot be sent until all members are upgraded to snowflk 0.2 or later"};
-  sender_.end(context.store);
+  if (!part->piece) return context.send(to, message);
+  context.send(to, wire::InstallState{
+                       .part = message, .offset = part->piece->offset, .hash = part->piece->hash});
 }
 
 /// The follower keeps what it has received, so a later transfer may resume from there.
@@ -167,8 +142,9 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
   const raft::Raft& raft = *context.raft;
   const LogIndex commit = raft.commit_index();
   // A follower may have the last copy of a lost value.
-  const bool can_rebuild = membership.can_compact(context.options, raft) && !node_status.is_full &&
-                           !node_status.is_state_suspect && context.records().lost_values() == 0;
+  const bool can_rebuild = membership.can_compact(context.options, context.replica.applied()) &&
+                           !node_status.is_full && !node_status.is_state_suspect &&
+                           context.records().lost_values() == 0;
   for (const NodeId voter : context.members.ids()) {
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
@@ -187,10 +163,7 @@ void CatchUp::check_lagging_followers(const Context& context, const Membership& 
         progress.match_index < commit && context.peers().is_full(voter, context.now);
     const bool may_lack_space =
         should_send_snapshot(context, node_status, voter, commit) || is_blocked_by_full_disk;
-    if (!may_lack_space ||
-        !membership.is_version_active(raft, wire::kMinVersionOf<wire::FollowerBehind>)) {
-      continue;
-    }
+    if (!may_lack_space) continue;
     const LogIndex quorum_index = can_rebuild ? quorum_match_without(context, voter) : LogIndex{};
     context.send(voter, wire::FollowerBehind{.held_index = quorum_index,
                                              .held_term = raft.log().term_at(quorum_index),
@@ -251,7 +224,8 @@ void CatchUp::on_follower_out_of_space(const Context& context, NodeId from,
 bool CatchUp::on_rebuild_request(const Context& context, const Membership& membership, NodeId from,
                                  const wire::Rebuild& request) {
   context.peers().set_rebuilding_until(from, context.now + context.options.election_timeout_max);
-  if (!context.is_leader() || !membership.can_compact(context.options, *context.raft)) return false;
+  if (!context.is_leader() || !membership.can_compact(context.options, context.replica.applied()))
+    return false;
   if (request.members != wire::members_hash(context.options.voters)) return false;
   if (!context.members.has(from)) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};

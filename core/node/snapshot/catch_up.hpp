@@ -12,7 +12,6 @@
 #include "core/node/membership/membership.hpp"
 #include "core/node/snapshot/lagging_followers.hpp"
 #include "core/node/snapshot/rebuild.hpp"
-#include "core/node/snapshot/refused_install.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
 
 namespace snowflk::node {
@@ -76,8 +75,6 @@ class CatchUp {
 
   [[nodiscard]] const SnapshotSender& sender() const { return sender_; }
   [[nodiscard]] const LaggingFollowers& lagging_followers() const { return lagging_followers_; }
-  /// Why the leader refuses to send a snapshot. Empty if it does not.
-  [[nodiscard]] const std::string& refusal() const { return refused_install_.reason; }
 
   void check_invariants(const Context& context) const {
     if (!sender_.active()) return;
@@ -95,7 +92,7 @@ class CatchUp {
   [[nodiscard]] bool is_transfer_obsolete(const Context& context,
                                           const NodeStatus& node_status) const;
   [[nodiscard]] NodeId next_recipient(const Context& context, const NodeStatus& node_status) const;
-  void send_chunk(const Context& context, bool can_split_state);
+  void send_chunk(const Context& context);
   void abort_snapshot_send(const Context& context, SnapshotAbortReason why);
   void check_lagging_followers(const Context& context, const Membership& membership,
                                const NodeStatus& node_status);
@@ -104,12 +101,11 @@ class CatchUp {
   SnapshotSender sender_;
   LaggingFollowers lagging_followers_;
   RebuildRequests rebuild_requests_;
-  RefusedInstall refused_install_;
   NodeId last_snapshot_recipient_;
   // extra log segments retained while the last snapshot recipient catches up
   std::size_t extra_retained_segments_ = 0;
-  SNOWFLK_STATE(sender_, lagging_followers_, rebuild_requests_, refused_install_,
-                last_snapshot_recipient_, extra_retained_segments_);
+  SNOWFLK_STATE(sender_, lagging_followers_, rebuild_requests_, last_snapshot_recipient_,
+                extra_retained_segments_);
 };
 
 }  // namespace snowflk::node

@@ -29,7 +29,7 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
   const DirectoryTable& table = membership.directories().table();
   if (!table.has_membership_changed()) table.encode_directory_ids(directories);
   encode_terms(term_runs_up_to(context.raft->log(), applied), terms);
-  save_machine(context.replica.machine(), membership.versions().in_use(applied), machine);
+  context.replica.machine().save(machine);
   const auto [activated_at, version] = membership.versions().last_activation_at(applied);
   std::vector<std::byte> encoded;
   trace::encode(SnapshotState{.index = applied,
@@ -114,7 +114,7 @@ Compactor::Outcome Compactor::make_progress(const Context& context, const Member
                   node_status.disk_space.is_full ? disk_space / 4 * 3 : UINT64_MAX);
   }
   if (merger_.make_progress(context.now, records, store, out)) is_mid_task_ = true;
-  if (context.options.copies_hints) {
+  if (context.options.reserves) {
     hint_copies_.make_progress(node_status.files,
                                !node_status.disk_space.is_full && !snapshotter_.has_corrupt_hints(),
                                store, out);
@@ -172,9 +172,8 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   const bitcask::Store& store = context.store;
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshotter_.step() != bitcask::SnapshotStep::idle) return false;
-  // Check for corrupt hint files first: can_compact() may be false for a while after a restart.
+  if (!membership.can_compact(context.options, applied)) return false;
   if (snapshotter_.has_corrupt_hints()) return true;
-  if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_uses_positional_format(context, membership.versions())) return true;
   if (node_status.rebuild_needs_snapshot) return true;
   // A member may have refused the last snapshot for a value that is no longer lost.
@@ -239,7 +238,7 @@ bool Compactor::merge_is_due(const Context& context) const {
 }
 
 void Compactor::compact_all(const Context& context, const Membership& membership) {
-  if (!context.raft || !membership.can_compact(context.options, *context.raft)) return;
+  if (!context.raft || !membership.can_compact(context.options, context.replica.applied())) return;
   manual_compaction_stage_ = ManualCompaction::snapshot;
   manual_compaction_index_ = context.replica.applied();
 }
@@ -258,7 +257,6 @@ void Compactor::replace_corrupt_snapshot(const Context& context) {
 /// Nodes detect log corruption at startup, and often restart together. After a start or a repair
 /// request, a node therefore retains extra log until it has known a leader for a while.
 void Compactor::retain_log_for_repairs(const Context& context) {
-  if (!context.options.repairs) return;
   const Duration wait = context.options.election_timeout_max * limits::kRepairWaitElectionTimeouts;
   retain_for_repairs_until_ =
       context.raft && !context.raft->leader().nobody() ? context.now + wait : kNever;

@@ -19,7 +19,6 @@
 #include "core/node/outbox/context.hpp"
 #include "core/node/snapshot/install_checkpoint.hpp"
 #include "core/node/snapshot/out_of_space_timer.hpp"
-#include "core/node/snapshot/refused_install.hpp"
 #include "core/node/snapshot/snapshot_receiver.hpp"
 
 namespace snowflk::node {
@@ -89,6 +88,14 @@ class Installer {
   }
 
  private:
+  /// A snapshot that this node cannot load, so that it is reported instead of retried.
+  struct RefusedInstall {
+    NodeId peer{};     // NodeId{} if there is none
+    LogIndex index{};  // the snapshot's last index
+    std::string reason{};
+    SNOWFLK_STATE(peer, index, reason);
+  };
+
   SnapshotReceiver receiver_;
   CheckpointSearch checkpoint_search_;
   OutOfSpaceTimer out_of_space_timer_;

@@ -89,11 +89,6 @@ void init_machine(machine::Machine& machine, const Options& options) {
   machine.on_protocol_version_activated(options.first_version);
 }
 
-void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out) {
-  if (version < machine::kFullStateMinVersion) return machine.save_in_positional_format(out);
-  machine.save(out);
-}
-
 machine::LoadResult load_machine(const SnapshotState& state, u16 first_version,
                                  machine::Machine& machine) {
   const bool has_full_state =

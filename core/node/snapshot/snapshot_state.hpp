@@ -65,8 +65,6 @@ std::optional<SnapshotExtension> decode_extension(const SnapshotState& state, By
 
 /// Sets the limits and the initial protocol version of a new state machine.
 void init_machine(machine::Machine& machine, const Options& options);
-/// Appends `SnapshotState::machine`, in a format that protocol version `version` can read.
-void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
 /// Loads `state.machine` into `machine`. For `first_version`, see `Options`.
 machine::LoadResult load_machine(const SnapshotState& state, u16 first_version,
                                  machine::Machine& machine);

@@ -111,11 +111,6 @@ std::ostream& operator<<(std::ostream& out, const SimWorld& world);
 /// Builds a world, calling `choose(low, high)` for each option to get a number in that inclusive
 /// range. Lower numbers give a smaller world. Intended for generators such as that of
 /// rapidcheck.hpp.
-SimWorld choose_world(std::uint64_t seed,
-                      const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
-
-/// Like choose_world(), but the nodes run the current release with snapshots and repair, instead of
-/// release 0.1 or 0.2.
 SimWorld choose_current_world(
     std::uint64_t seed, const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 

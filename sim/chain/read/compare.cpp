@@ -217,10 +217,6 @@ std::optional<std::string> incomparable_reason(const RunFile& a, const RunFile& 
   const Difference options =
       first_differing_field(common_part(in_a, in_b), common_part(in_b, in_a));
   if (options.field.empty()) return std::nullopt;
-  if (a.identity.generator != b.identity.generator) {
-    return fmt::format("the runs have different generator versions: {} and {}",
-                       a.identity.generator, b.identity.generator);
-  }
   return fmt::format("the generated options differ: {} {} and {}", options.field, options.a,
                      options.b);
 }

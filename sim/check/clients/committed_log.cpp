@@ -34,8 +34,7 @@ void CommittedLog::record_if_first_apply(const StepView& view, const node::Appli
   if (view.state == nullptr) return;
   entry.time = view.state->store().time_at(applied.index);
   entry.version = view.state->versions().in_use(applied.index);
-  entry.has_steady_time = view.state->options().agrees_on_time &&
-                          entry.version >= wire::ClockProbe::kMinProtocolVersion;
+  entry.has_steady_time = entry.version >= wire::kPreviousProtocolVersion;
   if (entries_.size() == 1) bounds_ = view.state->options().bounds;
 }
 

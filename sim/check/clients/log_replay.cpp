@@ -45,12 +45,7 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   const std::optional<u64> hash =
       recorded_hash != 0 ? recorded_hash : payload_hash(words_, scratch_);
   if (!hash) return;
-  u64 hash_without_keep_ttl = *hash;
-  if (command->keeps_ttl && payload_hash(words_, scratch_)) {
-    hash_without_keep_ttl = hash64(kv::key_value_type().make()->downgrade_command(scratch_, 0), 0);
-  }
-  const u32 class_index = find_or_add_class(hash_without_keep_ttl, *command);
-  if (hash_without_keep_ttl != *hash) keep_ttl_hashes_.find_or_add(*hash, class_index);
+  const u32 class_index = find_or_add_class(*hash, *command);
   if (command->reads_only()) return;
   payload_classes_[class_index].operations.push_back(id);
   const std::string_view reply = history.reply(history.operation(id));
@@ -74,15 +69,9 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
   static const u64 kNoOp = hash64(Bytes{}, 0);
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
-    const u32 keep_ttl_class = keep_ttl_hashes_.find(entry.payload_hash);
-    const u32 class_index = keep_ttl_class != HashIndex::kNone
-                                ? keep_ttl_class
-                                : class_by_hash_.find(entry.payload_hash);
+    const u32 class_index = class_by_hash_.find(entry.payload_hash);
     const bool is_client_command = class_index != HashIndex::kNone;
     if (!is_client_command && entry.payload_hash != kNoOp) return false;
-    if (is_client_command) {
-      payload_classes_[class_index].command.keeps_ttl = class_index == keep_ttl_class;
-    }
     // A WATCH is checked as a read, even if it went through the log.
     class_by_entry_.push_back(
         is_client_command && !payload_classes_[class_index].command.reads_only() ? class_index

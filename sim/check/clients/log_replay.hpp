@@ -78,7 +78,6 @@ class LogReplay {
   HashIndex class_by_hash_;
   /// Hashes of the SET payloads that have KEEPTTL. Before protocol version 5 the flag is not
   /// logged, so a SET with and without it share one entry in `payload_classes_`.
-  HashIndex keep_ttl_hashes_;
   std::vector<i64> entry_timestamps_{0};
   std::vector<i64> clock_leads_{0};
   std::vector<std::string> preloaded_values_;

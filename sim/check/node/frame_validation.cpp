@@ -3,8 +3,6 @@
 #include <optional>
 #include <string>
 
-#include "sim/base/versions.hpp"
-
 namespace snowflk::sim {
 namespace {
 
@@ -28,7 +26,7 @@ std::optional<Violation> check_frame_verdict(NodeId node, const FrameDelivered& 
     return violation_of(property, sender + " sent " + receiver + " a frame " + what + ", and " +
                                       receiver + " " + describe_frame_outcome(fault) + suffix);
   };
-  if (!versions_compatible(frame.ahead, 0)) {
+  if (frame.ahead > 1) {
     if (fault == wire::FrameFault::version) return std::nullopt;
     return make_violation({"foreign_frame", ViolationKind::safety},
                           "whose protocol version differs from the receiver's by more than one");

@@ -23,7 +23,6 @@ std::string campaign_schema(u32 format);
 struct ShardIdentity {
   std::string campaign;  // also the directory name
   std::string build;
-  u32 generator = 0;
   std::string scenario;  // the scenario path as given, or "swarm"
   std::string mode;      // the swarm mode, or "scenario"
   u64 scenario_hash = 0;

@@ -138,9 +138,6 @@ std::string describe_identity_mismatch(const ShardIdentity& existing,
   if (existing.mode != requested_identity.mode) {
     return mismatch_message("mode", existing.mode, requested_identity.mode);
   }
-  if (existing.generator != requested_identity.generator) {
-    return mismatch_message("generator", existing.generator, requested_identity.generator);
-  }
   if (existing.seeds != requested_identity.seeds) {
     return mismatch_message(
         "seeds", fmt::format("{}..{}", existing.seeds.first, existing.seeds.last),

@@ -103,7 +103,7 @@ std::string format_campaign(const MergedResults& merged, const CampaignTotals& c
 }
 
 bool have_overlapping_runs(const ShardIdentity& a, const ShardIdentity& b) {
-  return a.scenario_hash == b.scenario_hash && a.mode == b.mode && a.generator == b.generator &&
+  return a.scenario_hash == b.scenario_hash && a.mode == b.mode &&
          std::max(a.seeds.first, b.seeds.first) <= std::min(a.seeds.last, b.seeds.last);
 }
 

@@ -30,7 +30,7 @@ namespace {
 
 /// Most failures come early in a run, so many short runs find more than a few long ones.
 constexpr std::string_view kShortWorldScenario =
-    R"({"story": "A short random world.", "swarm": true, "duration": "4s"})";
+    R"({"format": 3, "story": "A short random world.", "swarm": true, "duration": "4s"})";
 
 /// Leaves headroom, so that incrementing the seed cannot overflow.
 constexpr u64 kFirstSeedMax = INT64_MAX / 2;
@@ -49,7 +49,7 @@ OrExit<LoadedScenario> load_scenario_to_explore(const Target& target,
   if (scenario.empty() && !scope.is_scaled()) {
     return load_scenario_text(target, "short", std::string{kShortWorldScenario});
   }
-  return with_scope(swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion), scope);
+  return with_scope(swarm_scenario(target, sim::Mode::swarm), scope);
 }
 
 // ---- What was found -------------------------------------------------------------------------
@@ -67,13 +67,11 @@ std::optional<FoundFailure> save_failing_scenario(const LoadedScenario& loaded, 
                                                   const std::string& members,
                                                   std::string_view file_suffix,
                                                   const SearchDriver& driver) {
-  Json file = Json::parse(sim::scenario::to_strict_json(loaded.text).value(), nullptr, false);
+  Json file = Json::parse(reproducible_text(loaded, seed), nullptr, false);
   const Json extra_members = Json::parse("{" + members + "}", nullptr, false);
   SNOWFLK_ASSERT(file.is_object());
   SNOWFLK_ASSERT(extra_members.is_object());
   file.erase("$schema");
-  file["seed"] = seed;
-  if (loaded.scenario.swarm) file["generator"] = loaded.scenario.generator;
   file.update(extra_members);
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), file_suffix);

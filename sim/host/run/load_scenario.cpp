@@ -7,7 +7,9 @@
 #include "sim/host/base/parse.hpp"
 #include "sim/host/run/bundled_scenarios.hpp"
 #include "sim/host/run/wrong_command.hpp"
-#include "sim/scenario/file/defaults.hpp"
+#include "sim/scenario/file/migrate.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/run.hpp"
 
 namespace snowflk::host {
 std::expected<u64, std::string> parse_seed(std::string_view text) {
@@ -55,9 +57,6 @@ OrExit<LoadedScenario> load_scenario_text(const Target& target, const std::strin
     return usage_error(
         "{}", wrong_command_error.value_or(sim::scenario::describe(name, scenario.error())));
   }
-  if (std::string pinned_text = with_pinned_release(text, *scenario); pinned_text != text) {
-    return load_scenario_text(target, name, std::move(pinned_text));
-  }
   return LoadedScenario{
       .name = name, .text = std::move(text), .scenario = *std::move(scenario), .target = target};
 }
@@ -69,22 +68,26 @@ OrExit<LoadedScenario> load_scenario(const Target& target, const std::string& fi
 }
 
 // Defaults are left out of the text, because the hash of the text is part of a run's identity.
-LoadedScenario swarm_scenario(const Target& target, sim::Mode mode, u32 generator) {
-  std::string text = R"({"story": "A random world.", "swarm": true)";
+LoadedScenario swarm_scenario(const Target& target, sim::Mode mode) {
+  std::string text = R"({"format": 3, "story": "A random world.", "swarm": true)";
   mode = target.swarm_mode(mode);
   if (mode != sim::Mode::swarm) text += fmt::format(R"(, "mode": "{}")", name_of(mode));
-  if (generator != sim::kGeneratorVersion) text += fmt::format(R"(, "generator": {})", generator);
   auto loaded = load_scenario_text(target, "swarm", text + "}");
   return *std::move(loaded);
 }
 
-void set_number(sim::scenario::Value& file, const std::string& key, u64 number) {
-  if (file.find(key) == nullptr) {
-    file.keys.push_back(key);
-    file.items.emplace_back().kind = sim::scenario::ValueKind::integer;
-  }
-  const auto at = std::ranges::find(file.keys, key) - file.keys.begin();
-  file.items[static_cast<std::size_t>(at)].integer = static_cast<i64>(number);
+sim::scenario::Value migrated_file(const LoadedScenario& loaded) {
+  sim::scenario::Value file = sim::scenario::parse_json(loaded.text).value();
+  static_cast<void>(migrate(file, loaded.target.user_code));
+  return file;
+}
+
+std::string reproducible_text(const LoadedScenario& loaded, u64 seed) {
+  const sim::scenario::Scenario& scenario = loaded.scenario;
+  if (scenario.swarm) return write_with_options(scenario, run_options(scenario, seed));
+  sim::scenario::Value file = migrated_file(loaded);
+  file.set("seed", sim::scenario::integer_value(static_cast<i64>(seed)));
+  return write(file);
 }
 
 }  // namespace snowflk::host

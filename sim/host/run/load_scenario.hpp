@@ -28,16 +28,20 @@ struct LoadedScenario {
   std::string text;  // the bytes of the file
   sim::scenario::Scenario scenario;
   Target target;
+  std::string trace{};  // the trace that the scenario was read from, if any
 };
 
 OrExit<LoadedScenario> load_scenario(const Target& target, const std::string& file);
 /// Loads `text` as if it were the file `name`.
 OrExit<LoadedScenario> load_scenario_text(const Target& target, const std::string& name,
                                           std::string text);
-/// The built-in scenario of `sim swarm`. REQUIRES: sim::generator_supports(generator, mode).
-LoadedScenario swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
+/// The built-in scenario of `sim swarm`.
+LoadedScenario swarm_scenario(const Target& target, sim::Mode mode);
 
-/// Sets or adds an integer member of a scenario file.
-void set_number(sim::scenario::Value& file, const std::string& key, u64 number);
+/// The scenario's JSON in the current format. Unlike in Scenario::file, padded strings stay short.
+sim::scenario::Value migrated_file(const LoadedScenario& loaded);
+/// The text of a scenario that repeats the run of `seed`. A generated world is spelled out, because
+/// another build may generate a different one.
+std::string reproducible_text(const LoadedScenario& loaded, u64 seed);
 
 }  // namespace snowflk::host

@@ -1,13 +1,12 @@
 #include "sim/host/run/loaded_run.hpp"
 
-#include "sim/base/random.hpp"
 #include "sim/chain/chain_file.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/bundled_scenarios.hpp"
 #include "sim/host/run/wrong_command.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
-#include "sim/swarm/swarm.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -22,20 +21,11 @@ std::optional<sim::trace_file::TraceFooter> parse_trace_footer(std::string_view 
 
 OrExit<LoadedScenario> load_recorded_scenario(const Target& target, const std::string& file,
                                               const sim::trace_file::Identity& identity) {
-  if (identity.generator < 1 || identity.generator > sim::kGeneratorVersion) {
-    return usage_error(
-        "{}: recorded with generator version {}, but this build supports only 1 to {}", file,
-        identity.generator, sim::kGeneratorVersion);
-  }
   auto loaded = load_scenario_text(target, identity.scenario, identity.scenario_text);
   if (!loaded) return loaded;
-  // A scenario without a generator version used the newest version of the recording build.
-  loaded->scenario.generator = identity.generator;
-  if (loaded->scenario.swarm &&
-      !sim::generator_supports(identity.generator, loaded->scenario.mode)) {
-    return usage_error("{}: generator {} has no mode \"{}\"", file, identity.generator,
-                       name_of(loaded->scenario.mode));
-  }
+  loaded->trace = file;
+  // Only the traces of release 0.4 and earlier leave their world to the generator.
+  if (loaded->scenario.swarm) mark_world_as_lost(loaded->scenario.file, identity.seed);
   if (loaded->scenario.hash != identity.scenario_hash) {
     return usage_error("{}: the embedded scenario does not match the recorded hash", file);
   }

@@ -47,13 +47,6 @@ std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& ru
   return violation ? loaded.target.system().violation_notes(*violation) : "";
 }
 
-/// The flags that make a later build generate the same world from the same seed.
-std::string reproducibility_flags(const sim::scenario::Scenario& scenario) {
-  const std::string generator =
-      scenario.swarm ? fmt::format(" --generator {}", scenario.generator) : "";
-  return generator + scope_flags(scenario.scope);
-}
-
 /// Adds a 0 for each declared state that was never reached.
 sim::StateCounts with_unreached_states(const Target& target, sim::StateCounts reached) {
   if (const auto* states = target.system().declared_states(target.user_code)) {
@@ -155,16 +148,18 @@ std::string failure_message_of(const CompletedRun& run) {
 }
 
 std::string repro_command(const LoadedScenario& loaded, u64 seed) {
+  if (!loaded.trace.empty())
+    return sim_command_line(loaded.target, "replay " + shell_quote(loaded.trace));
   if (loaded.name == "swarm") {
     std::string command = fmt::format("swarm --seeds {0}..{0}", seed);
     const sim::scenario::Scenario& scenario = loaded.scenario;
     if (scenario.mode != loaded.target.swarm_mode(sim::Mode::swarm)) {
       command += fmt::format(" --mode {}", name_of(scenario.mode));
     }
-    return sim_command_line(loaded.target, command + reproducibility_flags(scenario));
+    return sim_command_line(loaded.target, command + scope_flags(scenario.scope));
   }
   return sim_command_line(loaded.target, fmt::format("run {} --seed {}{}", shell_quote(loaded.name),
-                                                     seed, reproducibility_flags(loaded.scenario)));
+                                                     seed, scope_flags(loaded.scenario.scope)));
 }
 
 std::string repro_command(const LoadedScenario& loaded, const CompletedRun& run) {
@@ -175,7 +170,7 @@ std::string repro_command(const LoadedScenario& loaded, const CompletedRun& run)
   if (loaded.name != "swarm") {
     command = sim_command_line(
         loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_quote(loaded.name), seed,
-                                   reproducibility_flags(loaded.scenario)));
+                                   scope_flags(loaded.scenario.scope)));
   }
   return command + " --twice 100%";
 }
@@ -271,7 +266,6 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
       .member("build", build_id())
       .member("scenario", loaded.name)
       .member("scenario_hash", fmt::format("{:016x}", loaded.scenario.hash))
-      .member("generator", loaded.scenario.generator)
       .member("mode", loaded.scenario.swarm ? name_of(loaded.scenario.mode) : "scenario")
       .member("failure_file", run.failure_file)
       .member("page", run.page)
@@ -295,11 +289,11 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
 }
 
 sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed) {
+  const std::string text = loaded.scenario.swarm ? reproducible_text(loaded, seed) : loaded.text;
   return sim::trace_file::Identity{.build = program_id(loaded.target),
-                                   .generator = loaded.scenario.generator,
                                    .scenario = loaded.name,
-                                   .scenario_text = loaded.text,
-                                   .scenario_hash = loaded.scenario.hash,
+                                   .scenario_text = text,
+                                   .scenario_hash = sim::scenario::hash_of_text(text),
                                    .seed = seed};
 }
 

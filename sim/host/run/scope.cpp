@@ -60,16 +60,6 @@ OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scop
   return added_members.empty() ? loaded : with_json_members(*loaded, added_members);
 }
 
-OrExit<LoadedScenario> with_generator(OrExit<LoadedScenario> loaded, u32 generator) {
-  if (!loaded || generator == 0 || generator == loaded->scenario.generator) return loaded;
-  if (loaded->scenario.file.find("generator") != nullptr) {
-    return usage_error(
-        R"({} already sets "generator": {}; edit the file instead of passing the flag)",
-        loaded->name, loaded->scenario.generator);
-  }
-  return with_json_members(*loaded, fmt::format(R"(, "generator": {})", generator));
-}
-
 std::string scope_flags(const sim::Scope& scope) {
   return scope_text(scope, " --nodes ", " --stage ", " --waive ", " --time-scale ");
 }

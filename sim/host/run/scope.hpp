@@ -14,7 +14,4 @@ std::string scope_flags(const sim::Scope& scope);
 /// Formats `scope` for the summary line: " stage=crashes waived=vote_once".
 std::string scope_summary(const sim::Scope& scope);
 
-/// Sets the scenario's generator version unless `generator` is 0, or prints an error.
-OrExit<LoadedScenario> with_generator(OrExit<LoadedScenario> loaded, u32 generator);
-
 }  // namespace snowflk::host

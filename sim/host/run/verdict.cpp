@@ -121,7 +121,11 @@ void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings)
 
 Assessment assess(const Evidence& evidence) {
   Assessment result;
-  for (const auto& [kind, message] : evidence.warnings) result.warnings.push_back(message);
+  for (const auto& [kind, message] : evidence.warnings) {
+    if (kind == sim::scenario::kInconclusiveWarning)
+      return {.inconclusive = message, .warnings = {}};
+    result.warnings.push_back(message);
+  }
   if (evidence.runs == 0) return result;  // Results saved by older releases have no evidence.
   if (evidence.client_runs != 0 && evidence.all_operations().answered == 0) {
     result.inconclusive = "no client operation was answered, so there was no history to check";

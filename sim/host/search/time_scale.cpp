@@ -46,9 +46,7 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
 
 OrExit<LoadedScenario> with_scope_and_time_scale(OrExit<LoadedScenario> swarm,
                                                  const sim::Scope& scope, Budget budget) {
-  if (!swarm || swarm->scenario.generator < sim::kTimeScaleMinGeneratorVersion) {
-    return with_scope(std::move(swarm), scope);
-  }
+  if (!swarm) return swarm;
   return with_scope(swarm, with_time_scale(swarm->target, scope, budget));
 }
 

@@ -79,14 +79,11 @@ std::optional<CompletedRun> rerun_failure(const TestCall& call, const LoadedRun&
   return run;
 }
 
-/// The text of the scenario, with the seed and the generator of this run in it.
+/// The text of the scenario, with the seed and the world of this run in it.
 std::string text_with_seed(const LoadedRun& run) {
   const sim::scenario::Scenario& scenario = run.loaded.scenario;
   if (!scenario.swarm && scenario.seed == run.seed) return run.loaded.text;
-  sim::scenario::Value file = scenario.file;
-  set_number(file, "seed", run.seed);
-  if (scenario.swarm) set_number(file, "generator", scenario.generator);
-  return sim::scenario::json_of(file) + "\n";
+  return reproducible_text(run.loaded, run.seed);
 }
 
 /// Shrinks the failed run. On failure, returns the reason why it could not be shrunk.

@@ -9,7 +9,6 @@
 
 #include "core/typed/typed_service.hpp"
 #include "real/node/running_nodes.hpp"
-#include "sim/base/releases.hpp"
 #include "sim/base/system.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
@@ -54,8 +53,7 @@ OrExit<LoadedRun> load_for_target(const Target& target, const std::string& text)
   std::string name{target.kind->scenario_name.empty() ? target.name() : target.kind->scenario_name};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
   const auto loaded = load_scenario_text(
-      target, name,
-      text.empty() ? swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion).text : text);
+      target, name, text.empty() ? swarm_scenario(target, sim::Mode::swarm).text : text);
   if (!loaded) return std::unexpected{loaded.error()};
   return LoadedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
 }
@@ -191,18 +189,10 @@ SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimPropert
   return host::execute({.raft = &raft, .load = load, .property = &property, .options = options});
 }
 
-SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
+SimWorld choose_current_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
   sim::scenario::Scenario scenario;
   scenario.story = "A world that a property drew.";
   return {.scenario = sim::scenario::write_with_options(scenario, sim::chosen_world(seed, choose))};
-}
-
-SimWorld choose_current_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
-  const auto scenario =
-      sim::scenario::parse(R"({"release": "current", "story": "A world that a property drew."})");
-  sim::WorldOptions options = sim::chosen_world(seed, choose);
-  enable_release_features(sim::kCurrentRelease, options.node);
-  return {.scenario = sim::scenario::write_with_options(scenario.value(), options)};
 }
 
 std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out << world.scenario; }

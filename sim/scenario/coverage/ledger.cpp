@@ -65,15 +65,15 @@ Phases phases_of(const World& world, NodeId id) {
 /// - Lost votes are so rare that they are expected only during elections.
 bool is_fault_expected_in_phase(std::string_view fault, ProtocolPhase phase) {
   const bool is_network_fault = fault == "loss" || fault == "duplicate" || fault == "flip" ||
-                                fault == "queue" || fault == "straggler" ||
-                                fault == "late_answer" || fault == "impossible";
+                                fault == "queue" || fault == "straggler" || fault == "late_reply" ||
+                                fault == "forged";
   const bool has_raft = phase != ProtocolPhase::recovery && phase != ProtocolPhase::repair;
   if (is_network_fault) return has_raft;
   if (fault == "roll_back") {
     return has_raft && phase != ProtocolPhase::election && phase != ProtocolPhase::replication;
   }
   if (fault == "diverge") return has_raft && phase != ProtocolPhase::merge;
-  if (fault == "coup") return phase != ProtocolPhase::rest;
+  if (fault == "leader_change") return phase != ProtocolPhase::rest;
   if (fault == "lost_vote") return phase == ProtocolPhase::election;
   const bool is_write_fault = fault == "write_error" || fault == "sync_error" ||
                               fault == "short_write" || fault == "writeback" || fault == "no_space";

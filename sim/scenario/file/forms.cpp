@@ -11,8 +11,7 @@
 #include "core/node/api/events.hpp"
 #include "sim/base/modes.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/releases.hpp"
-#include "sim/scenario/file/defaults.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/syntax/words.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -29,7 +28,6 @@ constexpr ValueShape shape_of(std::string_view field) {
   if (field == "keys") return integer_shape(1, 100'000);
   if (field == "pipeline") return integer_shape(1, 1000);
   if (field == "long_value_bytes") return integer_shape(0, 1'000'000);
-  if (field == "upgrade_ahead_max") return integer_shape(1, kVersionOffsetMax);
   if (field == "value_bytes") return integer_shape(0, 60'000);
   for (const BoundRow& spec : kBoundRows) {
     if (field != spec.field.name) continue;
@@ -67,32 +65,10 @@ ObjectSchema options_schema(const Options& defaults) {
   return form;
 }
 
-ObjectSchema options_schema(const NodeSettings& defaults) {
-  ObjectSchema form = options_schema<NodeSettings>(defaults);
-  form.keys.insert(
-      form.keys.begin(),
-      Key{.name = "release",
-          .shape = word_shape(kReleases),
-          .help_text = "The release of snowflk that the nodes run",
-          .default_value = std::string{kReleases[defaults.minor - kOldestProtocolVersion]}});
-  return form;
-}
-
-/// The schema of an option group. Each key also lists its format version 1 default, if different.
-/// REQUIRES: all calls for one group pass the same defaults.
+/// The schema of an option group. REQUIRES: all calls for one group pass the same defaults.
 template <class Options>
-ValueShape options_shape(const Options& defaults = {}, const Options& v1_defaults = {}) {
-  static const ObjectSchema kSchema = [&] {
-    ObjectSchema form = options_schema(defaults);
-    const ObjectSchema v1_schema = options_schema(v1_defaults);
-    for (Key& key : form.keys) {
-      const std::string& v1_default = v1_schema.find(key.name)->default_value;
-      if (v1_default != key.default_value) {
-        key.default_value += fmt::format(" (form 1: {})", v1_default);
-      }
-    }
-    return form;
-  }();
+ValueShape options_shape(const Options& defaults = {}) {
+  static const ObjectSchema kSchema = options_schema(defaults);
   return object_shape(kSchema);
 }
 
@@ -180,17 +156,11 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
       {"time_scale", kDurationShape,
        "The longest timeout of a user's nodes. Randomly generated durations and the timeouts of "
        "liveness checks are scaled to it; durations in this file are not. 150ms by default"},
-      {"few_answers", kBooleanShape,
+      {"expects_unavailability", kBooleanShape,
        "The cluster is expected to be unavailable, so unanswered requests cause no warning or "
        "inconclusive result"},
   };
-  keys.insert(
-      std::ranges::find(keys, "story", &Key::name),
-      Key{"release", word_shape(kReleaseChoices),
-          "The nodes run this release with its server's defaults, but with small segments and "
-          "caches. Write current for the release of this build. By default, the format version "
-          "decides"});
-  keys.insert(std::ranges::find(keys, "by_hand", &Key::name), scope.begin(), scope.end());
+  keys.insert(std::ranges::find(keys, "manual", &Key::name), scope.begin(), scope.end());
   return keys;
 }
 
@@ -212,6 +182,11 @@ std::vector<Key> with_outcome_keys(std::vector<Key> keys) {
        "run that ends otherwise fails"},
       {"property", kTextShape,
        "The property that every run must violate, if the verdict is not pass"},
+      {"requires_all_steps", kBooleanShape,
+       "A run that skips a step of this recorded schedule is inconclusive. Written by sim migrate"},
+      {"inconclusive", kTextShape,
+       "Why a run of the file's seed is inconclusive even if it finds no violation. Written by "
+       "sim migrate"},
   };
   keys.insert(keys.end(), outcome_keys.begin(), outcome_keys.end());
   return keys;
@@ -226,9 +201,8 @@ const ObjectSchema& scenario_schema() {
       .name = "a scenario",
       .keys = with_scope_keys(with_outcome_keys({
           {"$schema", kTextShape, "The path of docs/scenario.schema.json, for editors"},
-          {"form", integer_shape(1, i64{kNewestScenarioFormat}),
-           "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
-           "nodes run snowflk 0.1 without snapshots or repair; 1 by default"},
+          {"format", integer_shape(kScenarioFormat, kScenarioFormat),
+           "The version of the file format. A file without it is migrated when it is loaded"},
           {"story", kTextShape, "A short description of what the scenario tests", true},
           {"nodes", integer_shape(1, 9), "The number of nodes; 3 by default"},
           {"seed", integer_shape(0, INT64_MAX),
@@ -239,18 +213,18 @@ const ObjectSchema& scenario_schema() {
            "What a swarm generates: mild faults in small clusters (lite); all faults that a "
            "cluster must recover from (swarm, the default); or more, checking only safety "
            "(beyond). With protocol, the nodes run only Raft, even without a swarm"},
-          {"generator", integer_shape(1, i64{kGeneratorVersion}),
-           "The version of the generator that derives options from the seed; the newest by "
-           "default"},
-          {"by_hand", kManualKindsShape,
+          {"manual", kManualKindsShape,
            "Manual scheduling: events of these kinds happen only when a script step triggers them"},
           {"recorded", kBooleanShape,
            "The script is a recorded schedule. After each step, all unscripted events run at once. "
            "A step that finds nothing to act on is skipped"},
-          {"rest_after_steps", kBooleanShape,
+          {"lenient", kBooleanShape,
+           "Accept steps that have no effect, and starting logs of which a majority lacks a "
+           "committed entry"},
+          {"quiesce_after_steps", kBooleanShape,
            "Run to quiescence after each step. Network and disk latencies are zero unless this "
            "file sets them"},
-          {"under_way", kBooleanShape,
+          {"in_flight", kBooleanShape,
            "Treat the first disk operation that awaits a \"finish\" step as in flight, so that a "
            "crash may partly apply it"},
           {"duration", kDurationShape,
@@ -259,22 +233,23 @@ const ObjectSchema& scenario_schema() {
           {"heal", kBooleanShape,
            "Stop all faults at the end of the run, and require the cluster to converge; true by "
            "default"},
+          {"safety_only", kBooleanShape,
+           "Skip the liveness checks, because the cluster need not survive the faults"},
           {"converge_within", kDurationShape, "The time limit for convergence", false,
            snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
           {"disk", options_shape<DiskOptions>(), "Disk latencies and faults"},
-          {"clock", options_shape(clock_defaults(kNewestScenarioFormat), clock_defaults(1)),
-           "Clock drift and offset"},
+          {"clock", options_shape(fault_free_options({}).clock), "Clock drift and offset"},
           {"faults", options_shape<FaultOptions>(),
            "Random faults: mean intervals, where 0s means never"},
           {"workload", options_shape<WorkloadOptions>(),
            "The random client workload; there are no clients by default"},
-          {"node", options_shape(node_defaults(kNewestScenarioFormat), node_defaults(1)),
-           "The options of the nodes"},
+          {"node", options_shape(default_node_settings()), "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
            "The terms, votes and logs with which these nodes start; the others start empty"},
           {"versions", kVersionByNodeShape,
-           "How many releases these nodes are ahead of node.release; negative: behind"},
+           "The highest protocol version that these nodes offer at their first start. The lower "
+           "value simulates the previous release; the current one by default"},
           {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
            "The steps to execute, in order"},
       }))};

@@ -3,9 +3,7 @@
 #include <type_traits>
 
 #include "core/base/assert.hpp"
-#include "sim/base/releases.hpp"
 #include "sim/base/system.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
@@ -49,13 +47,6 @@ bool file_sets_option(const Value& file, std::string_view group, std::string_vie
   return file.find(group, key) != nullptr;
 }
 
-void apply_release(const Value& file, NodeSettings& node) {
-  if (!file_sets_option(file, "node", "release")) return;
-  const std::string_view name = file.find("node", "release")->text;
-  node.minor = kOldestProtocolVersion +
-               static_cast<u32>(std::ranges::find(kReleases, name) - kReleases.begin());
-}
-
 /// Whether the scenario may name nodes. The parser checked these names against scenario.nodes, so
 /// the cluster must have at least so many.
 bool refers_to_nodes(const Scenario& scenario) {
@@ -69,16 +60,15 @@ void limit_faulty_nodes(const Value& file, WorldOptions& options) {
   const u32 minority_size = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
   u32& maximum = options.faults.corruptible_nodes_max;
   // Only one kind of generated single-node world enables corruption, and does so deliberately.
-  const bool is_generated_single_node =
-      options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
-  if (!file_sets_option(file, "faults", "rot_nodes_max") && !is_generated_single_node) {
+  const bool is_generated_single_node = options.nodes == 1 && file.find("nodes") == nullptr;
+  if (!file_sets_option(file, "faults", "corruptible_nodes_max") && !is_generated_single_node) {
     maximum = std::min(maximum, options.safety_only ? options.nodes : minority_size);
   }
   if (file.find("nodes") == nullptr) maximum = std::min(maximum, options.nodes);
   if (!file_sets_option(file, "disk", "weak_nodes")) {
     options.disk.weak_nodes = std::min(options.disk.weak_nodes, options.nodes);
   }
-  if (!file_sets_option(file, "faults", "left_out_max")) {
+  if (!file_sets_option(file, "faults", "permanent_faults_max")) {
     options.faults.permanent_faults_max =
         std::min(options.faults.permanent_faults_max, minority_size);
   }
@@ -111,18 +101,13 @@ void reconcile_sizes(const Value& file, NodeSettings& node) {
   }
 }
 
-bool has_any_key(const Value& file, std::initializer_list<std::string_view> keys) {
-  return std::ranges::any_of(keys, [&](std::string_view key) { return file.find(key) != nullptr; });
-}
-
 /// A file that sets the node count or refers to nodes expects all of them to be members.
 void reconcile_membership(const Scenario& scenario, WorldOptions& options) {
   const Value& file = scenario.file;
-  const bool has_fixed_members = file.find("nodes") != nullptr || refers_to_nodes(scenario) ||
-                                 options.node.minor < raft::kWholeRaftSince;
-  if (!has_fixed_members || file_sets_option(file, "node", "founders")) return;
-  options.node.founders = 0;
-  if (!file_sets_option(file, "faults", "change_every")) {
+  const bool has_fixed_members = file.find("nodes") != nullptr || refers_to_nodes(scenario);
+  if (!has_fixed_members || file_sets_option(file, "node", "initial_members")) return;
+  options.node.initial_members = 0;
+  if (!file_sets_option(file, "faults", "membership_change_every")) {
     options.faults.membership_change_every = Duration{0};
   }
 }
@@ -155,11 +140,26 @@ bool has_fault_or_workload_keys(const Value& file) {
 
 }  // namespace
 
+NodeSettings default_node_settings() {
+  // With a server's 64 MiB segments, no short run would take a snapshot, and a run with crashes
+  // would take seven times as long.
+  NodeSettings node;
+  node.election_timeout_min = milliseconds(500);
+  node.election_timeout_max = seconds(1);
+  node.heartbeat_interval = milliseconds(100);
+  node.park_timeout = seconds(2);
+  node.request_timeout = seconds(5);
+  node.lease_drift_ppm = node::Options{}.drift_ppm_max;
+  node.bootstraps = true;
+  return node;
+}
+
 WorldOptions fault_free_options(const Scenario& scenario) {
   WorldOptions options;
-  options.node = node_defaults(scenario);
-  options.clock = clock_defaults(declared_release(scenario).empty() ? format_version_of(scenario)
-                                                                    : kNewestScenarioFormat);
+  options.node = default_node_settings();
+  options.node.bootstraps = scenario.start.empty() && scenario.manual_scheduling.empty();
+  options.clock.synchronized = true;
+  scenario.system().adopt(options, scenario.user_code);
   const bool uses_default_duration =
       scenario.script.empty() && has_fault_or_workload_keys(scenario.file);
   options.chaos = uses_default_duration ? kDefaultFaultPhase : Duration{0};
@@ -171,27 +171,14 @@ WorldOptions fault_free_options(const Scenario& scenario) {
     options.network.delay_min = options.network.delay_mean = Duration{0};
     options.disk.read_mean = options.disk.write_mean = options.disk.sync_mean = Duration{0};
   }
-  if (scenario.type->newest_version() > 1) {
-    options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kMinProtocolVersion);
-  }
   options.disk.queued_counts_as_in_flight = scenario.held_disk_op_is_in_flight;
   return options;
 }
 
 WorldOptions generated_options(const Scenario& scenario, u64 seed) {
-  WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
+  WorldOptions options = swarm_options(seed, scenario.mode, *scenario.type);
   scenario.system().adapt_generated_options(options, scenario.user_code);
   swarm::limit_to_scope(scenario.scope, options);
-  if (!declared_release(scenario).empty()) {  // The seed still chooses the features and settings.
-    const NodeSettings release_defaults = node_defaults(scenario);
-    options.node.minor = release_defaults.minor;
-    options.node.records_log_end = release_defaults.records_log_end;
-    options.versions.clear();
-  } else if (const u32 form = format_version_of(scenario); form > 1) {
-    const u32 minimum = node_defaults(form).minor;
-    options.node.minor = std::max(options.node.minor, minimum);
-    if (options.node.minor == minimum) options.versions.clear();
-  }
   return options;
 }
 
@@ -205,11 +192,12 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
 
   base.start = scenario.start;
   if (!scenario.start.empty()) {  // Initial logs describe a formed cluster on one release.
-    base.node.introductions = false;
+    base.node.bootstraps = false;
     base.versions.clear();
   }
   if (!scenario.versions.empty()) base.versions = scenario.versions;
   if (base.versions.size() > base.nodes) base.versions.resize(base.nodes);
+  base.safety_only = bool_member(file, "safety_only", base.safety_only);
   apply_duration(file, "duration", base.chaos);
   apply_duration(file, "converge_within", base.converge_within);
   apply(file, base.network);
@@ -218,7 +206,6 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   apply(file, base.faults);
   apply(file, base.workload);
   apply(file, base.node);
-  apply_release(file, base.node);
   if (scenario.swarm) reconcile_generated_options(scenario, base);
   return base;
 }

@@ -7,8 +7,8 @@
 
 #include "core/base/hash.hpp"
 #include "sim/scenario/deviations.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
@@ -26,26 +26,13 @@ constexpr u64 kHashKey = 0x7363656e6172696fULL;
 /// they are checked later.
 std::optional<ParseError> validate_top_level(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_schema(), "$", names);
-  // Check the format version first: a newer one may have keys that this build does not know.
-  if (const Value* form = file.find("form");
-      form != nullptr && form->integer > kNewestScenarioFormat) {
-    return error_at_key(
-        file, "form",
-        fmt::format(
-            "format version (\"form\") {} needs a newer snowflk: this one reads versions 1 to {}",
-            form->integer, kNewestScenarioFormat));
-  }
   const Value* nodes = file.find("nodes");
   const bool has_node_count = nodes != nullptr && nodes->kind == ValueKind::integer &&
                               nodes->integer >= 1 && nodes->integer <= 9;
   names.nodes = has_node_count ? static_cast<u32>(nodes->integer) : 3;
   Value top_level = file;
-  for (std::size_t at = 0; at < top_level.items.size(); ++at) {
-    if (top_level.keys[at] != "script" && top_level.keys[at] != "expect") continue;
-    top_level.items.erase(top_level.items.begin() + static_cast<std::ptrdiff_t>(at));
-    top_level.keys.erase(top_level.keys.begin() + static_cast<std::ptrdiff_t>(at));
-    at -= 1;
-  }
+  top_level.erase("script");
+  top_level.erase("expect");
   Names initial_names = names;
   initial_names.is_initial_state = true;
   return check(top_level, scenario_schema(), "$", initial_names);
@@ -54,10 +41,10 @@ std::optional<ParseError> validate_top_level(const Value& file, Names& names) {
 void read_versions(const Value& file, Scenario& scenario) {
   const Value* versions = file.find("versions");
   if (versions == nullptr) return;
-  scenario.versions.resize(scenario.nodes);
+  scenario.versions.resize(scenario.nodes, wire::kProtocolVersion);
   for (std::size_t at = 0; at < versions->items.size(); ++at) {
     const u32 node = *parse_node_id(versions->keys[at]);
-    scenario.versions[node - 1] = versions->items[at].integer;
+    scenario.versions[node - 1] = static_cast<u16>(versions->items[at].integer);
   }
 }
 
@@ -66,15 +53,15 @@ void read_top_level(const Value& file, Scenario& scenario) {
   scenario.nodes = number_member(file, "nodes", scenario.nodes);
   scenario.seed = number_member(file, "seed", scenario.seed);
   scenario.swarm = bool_member(file, "swarm", false);
-  scenario.generator = number_member(file, "generator", scenario.generator);
   scenario.property = text_member(file, "property");
   scenario.verdict = enum_named<ViolationKind>(text_member(file, "verdict"));
   scenario.mode = enum_named<Mode>(text_member(file, "mode")).value_or(scenario.mode);
   scenario.heal = bool_member(file, "heal", true);
+  scenario.lenient = bool_member(file, "lenient", false);
   scenario.recorded = bool_member(file, "recorded", false);
-  scenario.quiesce_after_steps = bool_member(file, "rest_after_steps", false);
-  scenario.held_disk_op_is_in_flight = bool_member(file, "under_way", false);
-  for (const Value* word : items_of(file.find("by_hand"))) {
+  scenario.quiesce_after_steps = bool_member(file, "quiesce_after_steps", false);
+  scenario.held_disk_op_is_in_flight = bool_member(file, "in_flight", false);
+  for (const Value* word : items_of(file.find("manual"))) {
     scenario.manual_scheduling.push_back(word->text);
   }
   read_versions(file, scenario);
@@ -103,31 +90,15 @@ std::optional<ParseError> find_unsupported_feature(const Scenario& scenario) {
   return first_error;
 }
 
-/// Checks that "swarm", "mode" and "generator" fit together.
-std::optional<ParseError> validate_generator(const Value& file, const Scenario& scenario) {
+/// Checks that "swarm" and "mode" fit together.
+std::optional<ParseError> validate_mode(const Value& file, const Scenario& scenario) {
   const std::optional<Mode> required_mode = scenario.system().fixed_mode();
   if (required_mode && scenario.mode != *required_mode) {
     return error_at_key(file, "mode",
                         scenario.user_code->name + " runs only in the mode \"protocol\"");
   }
-  for (const std::string_view key : {"mode", "generator"}) {
-    if (file.find(key) == nullptr || scenario.swarm) continue;
-    if (key == "mode" && required_mode) continue;
-    return error_at_key(file, key, fmt::format("\"{}\" needs \"swarm\": true", key));
-  }
-  if (generator_supports(scenario.generator, scenario.mode)) return std::nullopt;
-  return error_at_key(file, "generator",
-                      fmt::format("generator version {} has no mode \"{}\"", scenario.generator,
-                                  name_of(scenario.mode)));
-}
-
-std::optional<ParseError> validate_release(const Value& file) {
-  const Value* minor = file.find("node", "minor");
-  if (minor == nullptr || file.find("node", "release") == nullptr) return std::nullopt;
-  return ParseError{
-      .line = minor->line,
-      .path = "$.node.minor",
-      .text = "\"minor\" cannot be combined with \"release\": both set the same option"};
+  if (file.find("mode") == nullptr || scenario.swarm || required_mode) return std::nullopt;
+  return error_at_key(file, "mode", R"("mode" needs "swarm": true)");
 }
 
 std::optional<ParseError> read_script(const Value& file, Names& names, Scenario& scenario) {
@@ -159,11 +130,6 @@ std::optional<ParseError> read_expectations(const Value& file, const Names& name
 // option group on its own.
 ParseError locate_option_error(const Scenario& scenario, const WorldOptions& options,
                                std::string reason) {
-  WorldOptions with_newer_release = options;
-  with_newer_release.node.minor = node_defaults(kNewestScenarioFormat).minor;
-  if (defaults_to_old_release(scenario) && !invalid(with_newer_release)) {
-    reason += ": " + release_key_hint();
-  }
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {
@@ -214,10 +180,13 @@ std::optional<ParseError> validate_compaction(const Scenario& scenario,
 
 }  // namespace
 
+u64 hash_of_text(std::string_view bytes) { return hash64(as_bytes(bytes), kHashKey); }
+
 std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type,
                                           const AnyProtocol* user_code) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
+  if (auto failure = migrate(*file, user_code)) return std::unexpected(*failure);
   if (auto failure = expand_padded_strings(*file)) return std::unexpected(*failure);
   Names names;
   Scenario scenario;
@@ -229,8 +198,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   read_top_level(*file, scenario);
   if (auto failure = read_scope_keys(*file, scenario)) return std::unexpected(*failure);
   if (auto failure = read_initial_logs(*file, scenario)) return std::unexpected(*failure);
-  if (auto failure = validate_generator(*file, scenario)) return std::unexpected(*failure);
-  if (auto failure = validate_release(*file)) return std::unexpected(*failure);
+  if (auto failure = validate_mode(*file, scenario)) return std::unexpected(*failure);
   if (!scenario.property.empty() && !scenario.verdict) {
     return std::unexpected(
         error_at_key(*file, "property",
@@ -243,7 +211,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (auto failure = read_expectations(*file, names, scenario)) return std::unexpected(*failure);
   if (auto failure = find_unsupported_feature(scenario)) return std::unexpected(*failure);
   scenario.file = *std::move(file);
-  scenario.hash = hash64(as_bytes(bytes), kHashKey);
+  scenario.hash = hash_of_text(bytes);
   const WorldOptions options = options_of(scenario, fault_free_options(scenario));
   if (auto reason = invalid(options)) {
     return std::unexpected(locate_option_error(scenario, options, *std::move(reason)));

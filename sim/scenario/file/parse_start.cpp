@@ -62,7 +62,7 @@ std::string_view add_learners(const Value& learners, u64 initial_members, Starti
 std::optional<ParseError> read_initial_logs(const Value& file, Scenario& scenario) {
   const Value* start = file.find("start");
   if (start == nullptr) return std::nullopt;
-  const Value* members_option = file.find("node", "founders");
+  const Value* members_option = file.find("node", "initial_members");
   const u64 configured_count =
       members_option == nullptr ? 0 : static_cast<u64>(members_option->integer);
   const u64 initial_members =
@@ -93,8 +93,7 @@ std::optional<ParseError> read_initial_logs(const Value& file, Scenario& scenari
 }
 
 std::optional<ParseError> validate_initial_commits(const Scenario& scenario, u32 initial_members) {
-  if (format_version_of(scenario) == 1 ||
-      std::ranges::count(scenario.manual_scheduling, "timers") != 0) {
+  if (scenario.lenient || std::ranges::count(scenario.manual_scheduling, "timers") != 0) {
     return {};
   }
   for (std::size_t at = 0; at < scenario.start.size(); ++at) {

@@ -7,9 +7,8 @@
 #include <fmt/ranges.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/base/releases.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/step_values.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -45,24 +44,24 @@ std::string value_text(std::string_view field, const Member& member) {
   } else if constexpr (std::is_same_v<Member, bool>) {
     return member ? "true" : "false";
   } else {
-    if (field == "minor") return json_text(kReleases[member - kOldestProtocolVersion]);
     if (field.ends_with("_ppm")) return json_text(fmt::format("{}/1000000", member));
     return fmt::format("{}", member);
   }
 }
 
-/// Serializes the options that differ from the defaults in `baseline`; empty if none does.
+/// Serializes the options that differ from the defaults in `baseline`, or returns `if_equal`.
 template <class Options>
-std::string option_group_json(const Options& options, const Options& baseline) {
+std::string option_group_json(const Options& options, const Options& baseline,
+                              const char* if_equal = "") {
   JsonObjectBuilder members;
   const auto add = [&](std::string_view field, const auto& member, const auto& default_value) {
     if (member == default_value) return;
-    members.add(field == "minor" ? "release" : key_of_field(field), value_text(field, member));
+    members.add(key_of_field(field), value_text(field, member));
   };
   apply_to_fields<Options>([&](const auto&... field) {
     (add(field.name, options.*field.member, baseline.*field.member), ...);
   });
-  return members.object("");
+  return members.object(if_equal);
 }
 
 std::string starting_logs_json(const std::vector<StartingLog>& start) {
@@ -86,13 +85,14 @@ std::string starting_logs_json(const std::vector<StartingLog>& start) {
   return nodes.object();
 }
 
-std::string versions_text(const std::vector<i64>& versions) {
+/// Empty if all nodes start in the current version.
+std::string versions_text(const std::vector<u16>& versions) {
   JsonObjectBuilder nodes;
   for (std::size_t at = 0; at < versions.size(); ++at) {
-    if (versions[at] == 0) continue;
+    if (versions[at] == wire::kProtocolVersion) continue;
     nodes.add(fmt::format("{}", at + 1), fmt::format("{}", versions[at]));
   }
-  return nodes.object();
+  return nodes.object("");
 }
 
 /// Joins serialized steps into a JSON array, one per line.
@@ -112,48 +112,47 @@ std::string member_text_of(std::string_view key, const Value& value) {
 }  // namespace
 
 std::string write_with_options(const Scenario& scenario, const WorldOptions& options) {
-  // Only a swarm can exceed the fault model. Other files need no generator.
-  const bool uses_generator = options.safety_only;
-  WorldOptions base =
-      uses_generator ? generated_options(scenario, options.seed) : fault_free_options(scenario);
-  // A file that sets "nodes" keeps generated membership changes only if it also sets "founders".
-  base.node.founders = 0;
-  if (options.node.founders == 0) base.faults.membership_change_every = Duration{0};
+  const WorldOptions base = fault_free_options(scenario);
   std::vector<std::string> keys;
   JsonObjectBuilder file;
   const auto add = [&](std::string_view key, const std::string& value) {
     keys.emplace_back(key);
     file.add(key, value);
   };
-  if (const Value* form = scenario.file.find("form")) add("form", json_of(*form));
-  if (!declared_release(scenario).empty()) add("release", json_text(declared_release(scenario)));
+  add("format", fmt::format("{}", kScenarioFormat));
   add("story", json_text(scenario.story));
-  add("swarm", uses_generator ? "true" : "");
-  add("generator", uses_generator ? fmt::format("{}", scenario.generator) : "");
+  add("swarm", "");
   const std::optional<Mode> required_mode = options.system->fixed_mode();
-  add("mode", uses_generator || required_mode
-                  ? json_text(name_of(required_mode.value_or(scenario.mode)))
-                  : "");
+  add("mode", required_mode ? json_text(name_of(*required_mode)) : "");
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) add(key, value);
   add("nodes", fmt::format("{}", options.nodes));
-  add("seed", fmt::format("{}", options.seed));
+  add("seed", options.seed <= INT64_MAX ? fmt::format("{}", options.seed) : "");
+  add("safety_only", options.safety_only ? "true" : "");
   add("duration", value_text("duration", options.chaos));
   add("converge_within", value_text("converge_within", options.converge_within));
   add("network", option_group_json(options.network, base.network));
   add("disk", option_group_json(options.disk, base.disk));
   add("clock", option_group_json(options.clock, base.clock));
-  add("faults", option_group_json(options.faults, base.faults));
-  const std::string workload =
-      option_group_json(options.workload, uses_generator ? base.workload : WorkloadOptions{});
-  add("workload", workload.empty() ? "{}" : workload);
+  // These two groups have an effect even if they are empty.
+  const bool has_faults = scenario.swarm || scenario.file.find("faults") != nullptr;
+  add("faults", option_group_json(options.faults, base.faults, has_faults ? "{}" : ""));
+  add("workload", option_group_json(options.workload, WorkloadOptions{}, "{}"));
   add("node", option_group_json(options.node, base.node));
-  add("versions", options.versions.empty() ? "" : versions_text(options.versions));
+  add("versions", versions_text(options.versions));
   for (std::size_t at = 0; at < scenario.file.keys.size(); ++at) {
     const std::string& key = scenario.file.keys[at];
     const bool is_written = std::ranges::count(keys, key) != 0 || key == "$schema";
     if (!is_written) add(key, member_text_of(key, scenario.file.items[at]));
   }
   return file.document();
+}
+
+std::string write(const Value& file) {
+  JsonObjectBuilder members;
+  for (std::size_t at = 0; at < file.keys.size(); ++at) {
+    members.add(file.keys[at], member_text_of(file.keys[at], file.items[at]));
+  }
+  return members.document();
 }
 
 std::string write_step(Step step) {
@@ -175,12 +174,11 @@ std::string write_step(Step step) {
 }
 
 std::string write(const Scenario& scenario, const WorldOptions& options, std::string_view expect) {
-  Scenario minimal;
-  minimal.recorded = scenario.recorded;
-  minimal.quiesce_after_steps = scenario.quiesce_after_steps;
-  minimal.held_disk_op_is_in_flight = scenario.held_disk_op_is_in_flight;
+  Scenario minimal = scenario;
+  minimal.file = {};
   const WorldOptions baseline = fault_free_options(minimal);
   JsonObjectBuilder file;
+  file.add("format", fmt::format("{}", kScenarioFormat));
   file.add("story", json_text(scenario.story));
   if (const auto mode = options.system->fixed_mode()) file.add("mode", json_text(name_of(*mode)));
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
@@ -189,12 +187,14 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   file.add("nodes", fmt::format("{}", options.nodes));
   file.add("seed", fmt::format("{}", options.seed));
   if (scenario.recorded) file.add("recorded", "true");
-  if (scenario.quiesce_after_steps) file.add("rest_after_steps", "true");
-  if (scenario.held_disk_op_is_in_flight) file.add("under_way", "true");
+  if (scenario.lenient && !scenario.recorded) file.add("lenient", "true");
+  if (scenario.quiesce_after_steps) file.add("quiesce_after_steps", "true");
+  if (scenario.held_disk_op_is_in_flight) file.add("in_flight", "true");
   if (!scenario.manual_scheduling.empty()) {
-    file.add("by_hand", json_string_array(scenario.manual_scheduling));
+    file.add("manual", json_string_array(scenario.manual_scheduling));
   }
   if (!scenario.heal) file.add("heal", "false");
+  if (options.safety_only) file.add("safety_only", "true");
   // Without a script, the default duration depends on which groups of options a file has.
   if (scenario.script.empty()) file.add("duration", value_text("duration", options.chaos));
   if (options.converge_within != baseline.converge_within) {
@@ -206,9 +206,7 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   if (options.workload.clients > 0) file.add("workload", option_group_json(options.workload, {}));
   file.add("node", option_group_json(options.node, baseline.node));
   if (!scenario.start.empty()) file.add("start", starting_logs_json(scenario.start));
-  if (std::ranges::any_of(scenario.versions, [](i64 version) { return version != 0; })) {
-    file.add("versions", versions_text(scenario.versions));
-  }
+  file.add("versions", versions_text(scenario.versions));
   std::vector<std::string> steps;
   steps.reserve(scenario.script.size());
   for (const Step& step : scenario.script) steps.push_back(write_step(step));

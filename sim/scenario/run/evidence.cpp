@@ -49,7 +49,8 @@ void warn_if_steps_skipped(const RunState& run, Warnings& warnings) {
   std::erase_if(skipped,
                 [&](std::size_t at) { return at >= script.size() || script[at].optional; });
   if (skipped.empty()) return;
-  warnings["stale_schedule"] = fmt::format(
+  const bool is_required = bool_member(run.scenario->file, "requires_all_steps", false);
+  warnings[is_required ? kInconclusiveWarning : "stale_schedule"] = fmt::format(
       "{} of the {} recorded steps no longer apply and were skipped, the first in line {}, so this "
       "schedule may have tested nothing. Reproduce and record the failure again; if a bug fix "
       "explains the skipped steps, mark them \"optional\": true",
@@ -119,22 +120,23 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   const bool has_clients = options.workload.clients != 0 && options.workload.operations != 0;
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   const bool is_random = scenario.swarm && scenario.script.empty();
-  Evidence evidence{.runs = 1,
-                    .random_runs = count(is_random),
-                    .all_fault_runs = count(is_random && options.scope.stage == Stage::everything &&
-                                            options.system->expects_crashes(options)),
-                    .client_runs = count(has_clients && !scenario.verdict &&
-                                         !bool_member(scenario.file, "few_answers", false)),
-                    .crash_planned_runs = count(plans_crashes),
-                    .crash_runs = count(plans_crashes && crashes != 0),
-                    .waived_runs = count(!run.checks->waived().empty()),
-                    .excused_runs = count(!run.violation && !run.convergence_skip_reason.empty()),
-                    .undecided_runs = count(!run.violation && run.checks->search_hit_limit()),
-                    .unchecked_runs = count(skip_reason == SkipReason::search_limit),
-                    .elections_won = run.event_counts.count(raft::BecameLeader::kName),
-                    .skipped_steps = run.skipped_step_indexes.size(),
-                    .operations = count_operations(run.world.history(), run.history_events_at_heal),
-                    .warnings = run.checks->warnings()};
+  Evidence evidence{
+      .runs = 1,
+      .random_runs = count(is_random),
+      .all_fault_runs = count(is_random && options.scope.stage == Stage::everything &&
+                              options.system->expects_crashes(options)),
+      .client_runs = count(has_clients && !scenario.verdict &&
+                           !bool_member(scenario.file, "expects_unavailability", false)),
+      .crash_planned_runs = count(plans_crashes),
+      .crash_runs = count(plans_crashes && crashes != 0),
+      .waived_runs = count(!run.checks->waived().empty()),
+      .excused_runs = count(!run.violation && !run.convergence_skip_reason.empty()),
+      .undecided_runs = count(!run.violation && run.checks->search_hit_limit()),
+      .unchecked_runs = count(skip_reason == SkipReason::search_limit),
+      .elections_won = run.event_counts.count(raft::BecameLeader::kName),
+      .skipped_steps = run.skipped_step_indexes.size(),
+      .operations = count_operations(run.world.history(), run.history_events_at_heal),
+      .warnings = run.checks->warnings()};
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
     if (run.fault_counts[at] != 0) {
       evidence.faults.emplace(fault_counter_name(at), run.fault_counts[at]);
@@ -155,6 +157,10 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
     evidence.warnings["missed"] = "the scenario no longer applies: " + unreached_deviation;
   }
   warn_if_steps_skipped(run, evidence.warnings);
+  if (const Value* reason = scenario.file.find("inconclusive");
+      reason != nullptr && !run.violation) {
+    evidence.warnings[kInconclusiveWarning] = printable(reason->text);
+  }
   return evidence;
 }
 

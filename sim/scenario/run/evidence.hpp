@@ -25,6 +25,9 @@ struct OperationCounts {
   friend bool operator==(const OperationCounts&, const OperationCounts&) = default;
 };
 
+/// The kind of warning that makes a result inconclusive.
+inline constexpr const char* kInconclusiveWarning = "inconclusive";
+
 /// What one run exercised, or the sum over many runs.
 struct Evidence {
   u64 runs = 0;

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
 namespace snowflk::sim::scenario {
@@ -56,21 +55,22 @@ constexpr bool is_counted_by_events(FaultClass kind) {
 void count_fault(const EventPayload& what, FaultCounts& fault_counts) {
   using enum FaultClass;
   const auto count = [&](FaultClass kind) { fault_counts[fault_counter_index(kind)] += 1; };
-  std::visit(
-      Overloaded{
-          [&](const NodeCrashed& e) {
-            count(e.kind == CrashKind::process ? process_crash : machine_crash);
-          },
-          [&](const ClusterSplit&) { count(partition); },
-          [&](const DiskBitFlipped&) { count(rot); },
-          [&](const SectorFaultInjected& e) {
-            if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
-          },
-          [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
-          [&](const RangeDamaged&) { count(damaged_range); },
-          [&](const NodeFailedPermanently&) { fault_counts[fault_counter_index("left_out")] += 1; },
-          [](const auto&) {}},
-      what);
+  std::visit(Overloaded{[&](const NodeCrashed& e) {
+                          count(e.kind == CrashKind::process ? process_crash : machine_crash);
+                        },
+                        [&](const ClusterSplit&) { count(partition); },
+                        [&](const DiskBitFlipped&) { count(rot); },
+                        [&](const SectorFaultInjected& e) {
+                          if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
+                        },
+                        [&](const FileLost&) { count(lost_file); },
+                        [&](const NodeUpgraded&) { count(upgrade); },
+                        [&](const RangeDamaged&) { count(damaged_range); },
+                        [&](const NodeFailedPermanently&) {
+                          fault_counts[fault_counter_index("permanent_fault")] += 1;
+                        },
+                        [](const auto&) {}},
+             what);
 }
 
 void add_counters(const World& world, FaultCounts& fault_counts) {
@@ -80,8 +80,8 @@ void add_counters(const World& world, FaultCounts& fault_counts) {
   fault_counts[fault_counter_index("flip")] += network.damaged;
   fault_counts[fault_counter_index("queue")] += network.queue_drops;
   fault_counts[fault_counter_index("straggler")] += network.delayed_duplicate_count;
-  fault_counts[fault_counter_index("late_answer")] += network.delayed_reply_copies;
-  fault_counts[fault_counter_index("impossible")] += network.impossible;
+  fault_counts[fault_counter_index("late_reply")] += network.delayed_reply_copies;
+  fault_counts[fault_counter_index("forged")] += network.impossible;
   for (u32 id = 1; id <= world.size(); ++id) {
     const DiskCounters& disk = world.host(NodeId{id}).disk.counters();
     fault_counts[fault_counter_index("write_error")] += disk.write_errors;
@@ -109,10 +109,10 @@ std::vector<EnabledFault> enabled_faults(const WorldOptions& options) {
     if (ppm != 0) faults.push_back({name, percent(ppm)});
   };
   add_probability("empty", options.workload.empty_ppm);
-  add_probability("loyal", options.workload.pinned_client_ppm);
+  add_probability("pinned_clients", options.workload.pinned_client_ppm);
   for (const BoundRow& spec : kBoundRows) {
     const u64 bound = options.node.*spec.field.member;
-    if (bound == kDefaultNodeLimits.*spec.field.member) continue;
+    if (bound == kProductionBounds.*spec.field.member) continue;
     faults.push_back({std::string{fault_name(spec.field.name)}, fmt::format("{}", bound)});
   }
   add_probability("drift", options.clock.drift_ppm_max);
@@ -143,7 +143,7 @@ std::string format_generated_options(const WorldOptions& options) {
       {"keys", to_string(workload.keys)},
       {"value_bytes", to_string(workload.value_bytes)},
       {"think", short_duration(workload.think_mean)},
-      {"patience", short_duration(workload.timeout)},
+      {"timeout", short_duration(workload.timeout)},
       {"election", short_duration(node.election_timeout_min) + ".." +
                        short_duration(node.election_timeout_max)},
       {"heartbeat", short_duration(node.heartbeat_interval)},

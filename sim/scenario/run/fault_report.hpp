@@ -15,9 +15,9 @@ namespace snowflk::sim::scenario {
 
 /// Counted faults that are not a FaultClass: network, disk and permanent faults.
 inline constexpr std::array<std::string_view, 17> kExtraFaultCounterNames{
-    "loss",        "duplicate",  "flip",       "queue",       "straggler",  "late_answer",
-    "write_error", "sync_error", "read_error", "short_write", "short_read", "writeback",
-    "no_space",    "garbage",    "lying_sync", "left_out",    "impossible"};
+    "loss",        "duplicate",  "flip",       "queue",           "straggler",  "late_reply",
+    "write_error", "sync_error", "read_error", "short_write",     "short_read", "writeback",
+    "no_space",    "garbage",    "lying_sync", "permanent_fault", "forged"};
 inline constexpr std::size_t kFaultCounterCount = kExtraFaultCounterNames.size() + kFaultClassCount;
 consteval std::size_t fault_counter_index(std::string_view name_of_fault) {
   return static_cast<std::size_t>(std::ranges::find(kExtraFaultCounterNames, name_of_fault) -
@@ -41,11 +41,11 @@ void count_fault(const EventPayload& what, FaultCounts& fault_counts);
 void add_counters(const World& world, FaultCounts& fault_counts);
 
 /// Whether an option enables faults: true for probabilities, intervals and limits, but not for
-/// fault durations or for rot_nodes_max, which several classes share.
+/// fault durations or for corruptible_nodes_max, which several classes share.
 template <class Member>
 constexpr bool enables_faults(std::string_view field) {
   if constexpr (std::is_same_v<Member, Duration>) return field.ends_with("_every_ns");
-  return !std::is_same_v<Member, bool> && field != "rot_nodes_max";
+  return !std::is_same_v<Member, bool> && field != "corruptible_nodes_max";
 }
 /// Strips the suffix from an option name: "loss_ppm" becomes "loss".
 constexpr std::string_view fault_name(std::string_view field) {

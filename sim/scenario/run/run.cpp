@@ -199,7 +199,7 @@ bool RunState::mistake(const Step& step, std::string_view reason) {
 }
 
 bool RunState::report_no_effect(const Step& step, std::string_view reason) {
-  if (format_version_of(*scenario) > 1) return mistake(step, reason);
+  if (!scenario->lenient) return mistake(step, reason);
   narrate(reason);
   step_skipped = true;
   return true;

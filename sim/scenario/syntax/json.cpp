@@ -100,6 +100,45 @@ const Value* Value::find(std::string_view group, std::string_view key) const {
   return object == nullptr ? nullptr : object->find(key);
 }
 
+Value* Value::find(std::string_view key) {
+  return const_cast<Value*>(std::as_const(*this).find(key));
+}
+
+Value& Value::set(std::string_view key, Value value) {
+  value.line = line;
+  if (Value* member = find(key)) return *member = std::move(value);
+  keys.emplace_back(key);
+  return items.emplace_back(std::move(value));
+}
+
+void Value::erase(std::string_view key) {
+  const auto found = std::ranges::find(keys, key);
+  if (found == keys.end()) return;
+  items.erase(items.begin() + (found - keys.begin()));
+  keys.erase(found);
+}
+
+Value integer_value(i64 number) {
+  Value value;
+  value.kind = ValueKind::integer;
+  value.integer = number;
+  return value;
+}
+
+Value boolean_value(bool boolean) {
+  Value value;
+  value.kind = ValueKind::boolean;
+  value.boolean = boolean;
+  return value;
+}
+
+Value text_value(std::string text) {
+  Value value;
+  value.kind = ValueKind::text;
+  value.text = std::move(text);
+  return value;
+}
+
 ParseError error_at_key(const Value& file, std::string_view key, std::string text) {
   return {.line = file.find(key)->line, .path = fmt::format("$.{}", key), .text = std::move(text)};
 }

@@ -44,7 +44,16 @@ struct Value {
   [[nodiscard]] const Value* find(std::string_view key) const;
   /// The member `key` of the member `group`; null if either is missing.
   [[nodiscard]] const Value* find(std::string_view group, std::string_view key) const;
+  [[nodiscard]] Value* find(std::string_view key);
+  /// Sets the member `key` of an object, or appends it. Returns the member.
+  Value& set(std::string_view key, Value value);
+  /// Removes the member `key` of an object, if it has one.
+  void erase(std::string_view key);
 };
+
+Value integer_value(i64 number);
+Value boolean_value(bool boolean);
+Value text_value(std::string text);
 
 /// An error at a top-level key. REQUIRES: `file` has that key.
 ParseError error_at_key(const Value& file, std::string_view key, std::string text);

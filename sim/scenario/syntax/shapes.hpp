@@ -4,7 +4,6 @@
 #include <array>
 #include <string_view>
 
-#include "sim/base/versions.hpp"
 #include "sim/scenario/syntax/form.hpp"
 #include "sim/scenario/syntax/words.hpp"
 
@@ -43,7 +42,8 @@ inline constexpr ValueShape kMessageShape{.kind = Kind::word, .words = kMessageT
 inline constexpr ValueShape kManualKindShape{.kind = Kind::word, .words = kManualEventKinds};
 inline constexpr ValueShape kManualKindsShape{.kind = Kind::list, .element = &kManualKindShape};
 
-inline constexpr ValueShape kVersionShape = integer_shape(-kVersionOffsetMax, kVersionOffsetMax);
+inline constexpr ValueShape kVersionShape =
+    integer_shape(wire::kPreviousProtocolVersion, wire::kProtocolVersion);
 inline constexpr ValueShape kVersionByNodeShape{.kind = Kind::by_node, .element = &kVersionShape};
 inline constexpr ValueShape kRolesShape{.kind = Kind::one_or_list, .element = &kRoleShape};
 inline constexpr ValueShape kRolesByNodeShape{.kind = Kind::by_node, .element = &kRolesShape};

@@ -33,7 +33,7 @@ constexpr auto kKeySynonyms = std::to_array<KeySynonyms>({
     {"change", {"add", "remove", "add_node", "remove_node", "promote", "reconfigure"}},
     {"compact", {"snapshot", "merge"}},
     {"drop", {"lose", "discard"}},
-    {"rot", {"corrupt", "bit_flip", "bitflip"}},
+    {"flip_bit", {"corrupt", "rot", "bit_flip", "bitflip"}},
     {"wipe", {"erase", "format"}},
     {"fill", {"disk_full"}},
     {"jump", {"skew", "clock_skew"}},

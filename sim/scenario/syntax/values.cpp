@@ -1,5 +1,7 @@
 #include "sim/scenario/syntax/values.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -41,6 +43,11 @@ bool bool_member(const Value& object, std::string_view key, bool default_value) 
 std::string text_member(const Value& object, std::string_view key) {
   const Value* value = object.find(key);
   return value == nullptr ? std::string{} : value->text;
+}
+
+bool has_any_key(const Value& object, std::initializer_list<std::string_view> keys) {
+  return std::ranges::any_of(keys,
+                             [&](std::string_view key) { return object.find(key) != nullptr; });
 }
 
 std::vector<const Value*> items_of(const Value* value) {

@@ -41,6 +41,8 @@ Number number_member(const Value& object, std::string_view key, Number default_v
   return value == nullptr ? default_value : static_cast<Number>(value->integer);
 }
 
+bool has_any_key(const Value& object, std::initializer_list<std::string_view> keys);
+
 /// The enumerator with this name, if there is one.
 template <NamedEnum Enum>
 std::optional<Enum> enum_named(std::string_view name) {

@@ -39,9 +39,9 @@ inline constexpr std::array<std::string_view, 4> kVerdictWords{"pass", "safety",
                                                                "linearizability"};
 
 /// The delivery order of buffered messages when a blocked link heals.
-inline constexpr std::array<std::string_view, 3> kReleaseOrderNames{"drawn", "kept", "reversed"};
+inline constexpr std::array<std::string_view, 3> kReleaseOrderNames{"random", "kept", "reversed"};
 
-inline constexpr std::array<std::string_view, 3> kUnsyncedWords{"drawn", "lost", "kept"};
+inline constexpr std::array<std::string_view, 3> kUnsyncedWords{"random", "lost", "kept"};
 
 inline constexpr std::array<std::string_view, 6> kDiskOperationNames{
     "create", "write", "sync", "sync_directory", "rename", "unlink"};

@@ -61,7 +61,7 @@ constexpr std::array kArgumentKeys{
             "Flips this bit of the message in transit. The index starts at 0 and wraps around at "
             "the message's end"},
     StepKey{
-        "impossible", word_shape(kForgedMessageNames), field<&MessageArgs::impossible>,
+        "forge", word_shape(kForgedMessageNames), field<&MessageArgs::impossible>,
         "Replaces the message with one that no correct node sends; the receiver must reject it"},
     StepKey{"order", word_shape(kReleaseOrderNames), field<&HealArgs::order>,
             "The delivery order of messages buffered by \"jam\": as they were sent (kept), "
@@ -73,13 +73,13 @@ constexpr std::array kArgumentKeys{
         "keep", kDigitsShape, field<&CrashArgs::keep>,
         "Which unsynced changes survive a power cut, as one digit per change (1: kept, 0: lost): "
         "first the created, renamed or removed files, then the sectors and file lengths"},
-    StepKey{"under_way", word_shape(kInFlightLaneWords), field<&CrashArgs::in_flight_lane>,
+    StepKey{"in_flight", word_shape(kInFlightLaneWords), field<&CrashArgs::in_flight_lane>,
             "The disk queue (lane) whose held operation counts as in flight, so that the crash may "
             "partly apply it; both by default. Applies only to manually scheduled disks"},
     StepKey{"how", word_shape(kPermanentFaultNames), field<&PermanentFaultArgs::fault>,
             "The kind of permanent fault"},
     StepKey{"version", kVersionShape, field<&CrashArgs::version>,
-            "How many releases the nodes are ahead of node.release; negative: behind"},
+            "The highest protocol version that the nodes will offer"},
     StepKey{"pre_vote", kBooleanShape, field<&CampaignArgs::pre_vote>,
             "false: the node skips the pre-vote and starts the election at once"},
     StepKey{"bootstrap", kBooleanShape, field<&RestartArgs::bootstrap>,

@@ -205,11 +205,11 @@ constexpr std::array kDiskVerbs{
               "The disks of these nodes have space again",
               {.story = "disk has space again", .must_change_world = true}),
     verb_spec(
-        Verb::lie, "lie", kNodesShape, do_set_lying_sync,
+        Verb::lie, "ignore_syncs", kNodesShape, do_set_lying_sync,
         "From now on, fsync on these nodes reports success but makes nothing durable",
         {.is_fault = always, .story = "syncs do nothing from now on", .must_change_world = true}),
-    verb_spec(Verb::honest, "honest", kNodesShape, do_set_lying_sync,
-              "Undoes \"lie\": fsync on these nodes makes data durable again",
+    verb_spec(Verb::honest, "resume_syncs", kNodesShape, do_set_lying_sync,
+              "Undoes \"ignore_syncs\": fsync on these nodes makes data durable again",
               {.story = "syncs work again", .must_change_world = true}),
 };
 

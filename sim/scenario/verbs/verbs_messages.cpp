@@ -60,7 +60,8 @@ bool do_propose(RunState& run, const Step& step) {
 std::optional<ParseError> validate_give_up(const StepParseContext& text) {
   const auto& request = text.step.args<RequestArgs>();
   if (is_proposal(text.names, request.name)) return std::nullopt;
-  return text.error("give_up", fmt::format("no earlier proposal is named \"{}\"", request.name));
+  return text.error("disconnect_client",
+                    fmt::format("no earlier proposal is named \"{}\"", request.name));
 }
 
 bool do_give_up(RunState& run, const Step& step) {
@@ -308,7 +309,7 @@ constexpr std::array kMessageVerbs{
                            {.value = field<&RequestArgs::command>,
                             .optional_keys = {"to", "as", "client"},
                             .validate = validate_proposal}),
-    verb_spec<RequestArgs>(Verb::give_up, "give_up", kTextShape, do_give_up,
+    verb_spec<RequestArgs>(Verb::give_up, "disconnect_client", kTextShape, do_give_up,
                            "Disconnects the client that is waiting for this proposal",
                            {.value = field<&RequestArgs::name>,
                             .validate = validate_give_up,
@@ -321,8 +322,8 @@ constexpr std::array kMessageVerbs{
         Verb::deliver, "deliver", kMessageShape, do_deliver_or_drop,
         "Delivers the oldest held message of this type",
         {.value = field<&MessageArgs::type>,
-         .optional_keys = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                           "last_entry", "entries", "granted", "sent_in"},
+         .optional_keys = {"link", "newest", "all", "number", "flip", "forge", "term", "last_entry",
+                           "entries", "granted", "sent_in"},
          .validate = validate_message_selector,
          .is_fault = corrupts_message,
          .describe_step = describe_message_step}),
@@ -338,8 +339,8 @@ constexpr std::array kMessageVerbs{
         Verb::duplicate, "duplicate", kMessageShape, do_deliver_or_drop,
         "Delivers the oldest held message of this type, and holds a duplicate",
         {.value = field<&MessageArgs::type>,
-         .optional_keys = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                           "last_entry", "entries", "granted", "sent_in"},
+         .optional_keys = {"link", "newest", "all", "number", "flip", "forge", "term", "last_entry",
+                           "entries", "granted", "sent_in"},
          .validate = validate_message_selector,
          .is_fault = always,
          .describe_step = describe_message_step}),

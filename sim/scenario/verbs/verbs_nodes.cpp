@@ -79,23 +79,16 @@ std::string describe_crash_step(const RunState& run, const Step& step) {
 /// because the cluster may have activated the version.
 bool has_late_downgrade(const World& world) {
   const auto hosts = world.supervisor().hosts();
-  const i64 version_run_by_all =
+  const u16 version_run_by_all =
       std::ranges::min_element(hosts, {}, &Host::newest_version)->newest_version;
-  return version_run_by_all > 0 && std::ranges::any_of(hosts, [&](const Host& host) {
-           return host.next_version < version_run_by_all;
-         });
+  return std::ranges::any_of(
+      hosts, [&](const Host& host) { return host.next_version < version_run_by_all; });
 }
 
 bool do_upgrade(RunState& run, const Step& step) {
   const auto& crash = step.args<CrashArgs>();
-  // A world's initial version is not recorded in the log, so nodes could not reject an older one.
-  if (format_version_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
-    return run.mistake(step,
-                       "the cluster never ran this version: to downgrade to it, start a node in it "
-                       "with \"versions\"");
-  }
   for (const NodeId node : nodes_of(run, step)) {
-    run.controls().upgrade(node, crash.version, in_flight_lanes(crash));
+    run.controls().upgrade(node, static_cast<u16>(crash.version), in_flight_lanes(crash));
   }
   if (!run.run_scripted_events()) return false;
   if (has_late_downgrade(run.world)) {
@@ -283,13 +276,13 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
 constexpr std::array kProcessVerbs{
     verb_spec<CrashArgs>(Verb::crash, "crash", kNodesShape, do_crash,
                          "Kills these processes, as kill -9 does; data in the page cache survives",
-                         {.optional_keys = {"at", "under_way"},
+                         {.optional_keys = {"at", "in_flight"},
                           .is_fault = always,
                           .describe_step = describe_crash_step,
                           .must_change_world = true}),
     verb_spec<CrashArgs>(Verb::power_cut, "power_cut", kNodesShape, do_crash,
                          "Cuts the power of these machines; unsynced data may be lost",
-                         {.optional_keys = {"at", "unsynced", "keep", "under_way"},
+                         {.optional_keys = {"at", "unsynced", "keep", "in_flight"},
                           .is_fault = always,
                           .describe_step = describe_crash_step}),
     verb_spec(
@@ -311,14 +304,14 @@ constexpr std::array kProcessVerbs{
 
 constexpr std::array kNodeVerbs{
     verb_spec<PermanentFaultArgs>(
-        Verb::fail_permanently, "leave_out", kNodesShape, do_permanent_fault,
+        Verb::fail_permanently, "fail_permanently", kNodesShape, do_permanent_fault,
         "These nodes get a permanent fault: it is never healed, and "
         "the others must converge without them",
         {.needs = {"how"}, .is_fault = always, .describe_step = describe_permanent_fault}),
     verb_spec<CrashArgs>(
         Verb::upgrade, "upgrade", kNodesShape, do_upgrade,
         "Kills these processes and restarts them in another version (an upgrade or downgrade)",
-        {.needs = {"version"}, .optional_keys = {"under_way"}, .is_fault = always}),
+        {.needs = {"version"}, .optional_keys = {"in_flight"}, .is_fault = always}),
     verb_spec<CampaignArgs>(
         Verb::campaign, "campaign", kNodeShape, do_campaign,
         "Fires this node's election timer, so that it starts an election. A leader sends "

@@ -167,10 +167,10 @@ std::span<const VerbSpec> time_verb_specs() {
                                "Checks these expectations now",
                                {.value = field<&ConditionArgs::expectations>}),
       verb_spec<ManualSchedulingArgs>(
-          Verb::manual_scheduling, "by_hand", kManualKindsShape, do_manual_scheduling,
+          Verb::manual_scheduling, "manual", kManualKindsShape, do_manual_scheduling,
           "From now on these event kinds are scheduled manually, and all others automatically",
           {.value = field<&ManualSchedulingArgs::kinds>}),
-      verb_spec<ReseedArgs>(Verb::redraw, "redraw", kPositiveIntegerShape, do_reseed,
+      verb_spec<ReseedArgs>(Verb::redraw, "reseed", kPositiveIntegerShape, do_reseed,
                             "Reseeds the run's random number generators with this number",
                             {.value = field<&ReseedArgs::seed>, .describe_step = describe_reseed}),
       verb_spec<IntervalArgs>(

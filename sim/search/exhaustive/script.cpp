@@ -11,6 +11,8 @@
 
 #include "core/raft/events.hpp"
 
+#include "sim/scenario/file/migrate.hpp"
+
 namespace snowflk::sim::exhaustive {
 namespace {
 
@@ -366,10 +368,14 @@ std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const 
   const Json story = fmt::format("Found by sim explore --exhaustive with {}. {}: {}.",
                                  print(bounds), replay.property, replay.sentence);
   return fmt::format(
-      "{{\n  \"story\": {},\n  \"nodes\": {},\n  \"by_hand\": [\"timers\"],\n"
-      "  \"node\": {{\"entries_per_message_max\": {}}},\n  \"script\": [\n{}\n  ],\n"
+      "{{\n  \"format\": {},\n  \"story\": {},\n  \"nodes\": {},\n  \"manual\": [\"timers\"],\n"
+      "  \"node\": {{\"election_timeout_min\": \"{}ms\", \"election_timeout_max\": \"{}ms\",\n"
+      "           \"heartbeat_interval\": \"{}ms\", \"entries_per_message_max\": {}}},\n"
+      "  \"script\": [\n{}\n  ],\n"
       "  \"expect\": {{\"leaders_per_term_max\": 1}}\n}}\n",
-      story.dump(), bounds.nodes, bounds.entries_per_message, lines_of(script.steps()));
+      scenario::kScenarioFormat, story.dump(), bounds.nodes, kScriptElectionTimeoutMinMs,
+      kScriptElectionTimeoutMaxMs, kScriptElectionTimeoutMinMs / 3, bounds.entries_per_message,
+      lines_of(script.steps()));
 }
 
 }  // namespace snowflk::sim::exhaustive

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
-#include "sim/base/versions.hpp"
 #include "sim/scenario/syntax/words.hpp"
 #include "sim/search/recording/step_helpers.hpp"
 

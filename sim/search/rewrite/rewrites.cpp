@@ -46,7 +46,7 @@ RecordedRun without_node(RecordedRun recording, u32 node) {
   }
   scenario.nodes -= 1;
   recording.options.nodes = scenario.nodes;
-  if (u32& founders = recording.options.node.founders; node <= founders) founders -= 1;
+  if (u32& founders = recording.options.node.initial_members; node <= founders) founders -= 1;
   recording.options.start = scenario.start;
   recording.options.versions = scenario.versions;
   return recording;

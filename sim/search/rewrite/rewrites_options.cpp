@@ -2,12 +2,23 @@
 #include <utility>
 
 #include "sim/base/options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 
 namespace snowflk::sim::search {
+namespace {
+
+/// A recording's scenario need not name the system, so its options say which defaults are valid.
+WorldOptions default_options(const RecordedRun& recording) {
+  WorldOptions defaults = scenario::fault_free_options(recording.scenario);
+  recording.options.system->adopt(defaults, recording.options.user_code);
+  return defaults;
+}
+
+}  // namespace
 
 std::vector<RecordedRun> default_option_candidates(const RecordedRun& recording) {
-  const WorldOptions defaults = scenario::fault_free_options(recording.scenario);
+  const WorldOptions defaults = default_options(recording);
   std::vector<RecordedRun> candidates(5, recording);
   candidates[0].options.node = defaults.node;
   candidates[0].options.clock = defaults.clock;
@@ -22,7 +33,7 @@ std::vector<RecordedRun> default_option_candidates(const RecordedRun& recording)
 }
 
 std::vector<RecordedRun> default_node_option_candidates(const RecordedRun& recording) {
-  const WorldOptions defaults = scenario::fault_free_options(recording.scenario);
+  const WorldOptions defaults = default_options(recording);
   // The first candidate resets election and heartbeat timing, which must change together.
   std::vector<RecordedRun> candidates{recording};
   NodeSettings& node_settings = candidates[0].options.node;

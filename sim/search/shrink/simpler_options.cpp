@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "sim/base/system.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/fault_report.hpp"
 
 namespace snowflk::sim::search {
@@ -16,6 +15,14 @@ void reset_clocks(WorldOptions& options) {
   const bool synchronized = options.clock.synchronized;
   options.clock = ClockOptions{};
   options.clock.synchronized = synchronized;
+}
+
+/// A scenario with a server's settings needs no "node" key. A user's node may have the short
+/// timeouts as constants.
+void use_server_settings(WorldOptions& options) {
+  if (options.user_code != nullptr) return;
+  options.node = scenario::default_node_settings();
+  options.node.bootstraps = false;
 }
 
 /// Adds a group's fault options in reverse order. The newest fault classes produce the least
@@ -35,9 +42,9 @@ void add_fields(Group WorldOptions::* group, std::vector<FaultSource>& sources) 
 
 std::vector<FaultSource> all_fault_sources() {
   std::vector<FaultSource> sources;
-  sources.push_back(
-      {"power_trials", [](WorldOptions& options) { options.node.crash_probe_budget_ppm = 0; }});
-  sources.push_back({"connection_trial",
+  sources.push_back({"crash_probe_budget",
+                     [](WorldOptions& options) { options.node.crash_probe_budget_ppm = 0; }});
+  sources.push_back({"connection_probe",
                      [](WorldOptions& options) { options.node.runs_connection_probe = false; }});
   // Disk options go first: a schedule that depends on a full disk needs long values.
   add_fields(&WorldOptions::disk, sources);
@@ -45,6 +52,7 @@ std::vector<FaultSource> all_fault_sources() {
   sources.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
   add_fields(&WorldOptions::network, sources);
   sources.push_back({"node", [](WorldOptions& options) { options.node = NodeSettings{}; }});
+  sources.push_back({"timeouts", use_server_settings});
   sources.push_back({"drift", reset_clocks});
   return sources;
 }
@@ -58,22 +66,6 @@ bool fields_equal(const T& a, const T& b) {
   } else {
     return a == b;
   }
-}
-
-/// Like without(), but node options reset to the defaults of the scenario `file`, which preserves
-/// the release that the nodes run.
-std::optional<WorldOptions> with_source_disabled_for_release(const scenario::Scenario& file,
-                                                             const WorldOptions& options,
-                                                             const FaultSource& source) {
-  const NodeSettings defaults = scenario::node_defaults(file);
-  if (defaults.minor == kOldestProtocolVersion || source.name != "node") {
-    return without(options, source);
-  }
-  WorldOptions reduced = options;
-  reduced.node = defaults;
-  options.system->restrict_options(reduced);
-  if (fields_equal(reduced, options)) return std::nullopt;
-  return reduced;
 }
 
 }  // namespace
@@ -99,7 +91,7 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
     std::vector<std::size_t> enabled_source_indexes;  // indexes into `sources`
     std::vector<WorldOptions> candidate_options;
     for (std::size_t at = next; at < sources.size(); ++at) {
-      if (auto reduced = with_source_disabled_for_release(scenario, best, sources[at])) {
+      if (auto reduced = without(best, sources[at])) {
         enabled_source_indexes.push_back(at);
         candidate_options.push_back(*std::move(reduced));
       }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/search/recording/guarded_run.hpp"
 #include "sim/search/shrink/simpler_options.hpp"
 #include "sim/search/shrink/world_reductions.hpp"
@@ -57,7 +56,7 @@ class WorldShrinker {
       // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
       u64& bound = next.node.*spec.field.member;
-      const u64 default_limit = kDefaultNodeLimits.*spec.field.member;
+      const u64 default_limit = kProductionBounds.*spec.field.member;
       if (std::exchange(bound, default_limit) != default_limit) try_adopt(next, 1, best);
     }
   }

@@ -144,7 +144,7 @@ void unscript_suffix(ShrinkState& best) {
 void insert_compaction(ShrinkState& best) {
   constexpr u64 kCompactionPositionsTried = 8;
   const NodeSettings& node = best->options.node;
-  if (best.size() <= kReadableStepsMax || !node.compacts || node.compacts_on_request) return;
+  if (best.size() <= kReadableStepsMax || node.compacts_on_request) return;
   best.begin("forced compaction");
   best.adopt_first_reproducing(kCompactionPositionsTried, [&](u64 index) {
     return with_compaction(*best, best.size() - index);

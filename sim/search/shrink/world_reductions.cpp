@@ -22,7 +22,7 @@ bool halve(Number& number, Number minimum) {
 bool reduce_nodes(WorldOptions& world, u32 nodes) {
   if (world.nodes <= nodes) return false;
   world.nodes = nodes;
-  world.node.founders = std::min(world.node.founders, nodes);
+  world.node.initial_members = std::min(world.node.initial_members, nodes);
   if (world.versions.size() > nodes) world.versions.resize(nodes);
   const u32 minority = (nodes - 1) / 2;
   for (u32* count : {&world.faults.permanent_faults_max, &world.disk.weak_nodes}) {
@@ -37,7 +37,7 @@ constexpr std::array<Reduction, 10> kReductions{
     [](WorldOptions& world) { return std::exchange(world.workload.session_ppm, 0U) != 0; },
     [](WorldOptions& world) {
       world.faults.membership_change_every = Duration{0};
-      return std::exchange(world.node.founders, 0U) != 0;
+      return std::exchange(world.node.initial_members, 0U) != 0;
     },
     [](WorldOptions& world) { return halve(world.chaos, kFaultPhaseMin); },
     [](WorldOptions& world) { return halve(world.workload.operations, 0U); },

@@ -120,6 +120,7 @@ WorkloadOptions ShrinkableWorldGenerator::draw_workload() {
 
 NodeSettings ShrinkableWorldGenerator::draw_node(const WorkloadOptions& workload) {
   NodeSettings node;
+  node.bootstraps = true;
   const i64 timeout_factor = static_cast<i64>(random_u64(1, 3));
   node.election_timeout_min = milliseconds(150) * timeout_factor;
   node.election_timeout_max = milliseconds(300) * timeout_factor;
@@ -136,12 +137,11 @@ NodeSettings ShrinkableWorldGenerator::draw_node(const WorkloadOptions& workload
   return node;
 }
 
-/// Enables the features of protocol version 5: membership changes, transfers, leases and sessions.
+/// Enables membership changes, transfers, leases and sessions.
 void ShrinkableWorldGenerator::draw_raft_extensions(WorldOptions& options) {
-  options.node.minor = raft::kWholeRaftSince;
   options.faults.membership_change_every = random_interval_or_zero(seconds(4), milliseconds(100));
   if (options.faults.membership_change_every != Duration{0}) {
-    options.node.founders = options.nodes;
+    options.node.initial_members = options.nodes;
     options.nodes += random_u32(0, 3);
   }
   options.faults.transfer_every = random_interval_or_zero(seconds(4), milliseconds(200));

@@ -4,7 +4,7 @@
 
 namespace snowflk::sim::swarm {
 
-void draw_beyond_fault_model(u32 generator, WorldOptions& options) {
+void draw_beyond_fault_model(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_beyond_fault_model);
   options.safety_only = true;
   options.converge_within = seconds(5);  // for violations that show only after the faults
@@ -16,9 +16,8 @@ void draw_beyond_fault_model(u32 generator, WorldOptions& options) {
   // Bootstrapping all wiped nodes would start a new cluster.
   options.faults.wrong_bootstrap_ppm = 0;
   // Crashes could hide a rollback, and an undetected rollback breaks safety.
-  if (generator >= 10) options.faults.roll_back_every = Duration{0};
+  options.faults.roll_back_every = Duration{0};
   options.disk.garbage_ppm = random_ppm_or_zero(prng, 1'000, 500'000);
-  if (options.faults.upgrade_every != Duration{0}) options.faults.upgrade_ahead_max = 2;
 }
 
 }  // namespace snowflk::sim::swarm

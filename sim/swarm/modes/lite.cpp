@@ -8,12 +8,8 @@
 namespace snowflk::sim::swarm {
 
 // Uses only crashes, message loss, delays and partitions, for which very short runs suffice.
-void draw_lite_mode_world(u32 generator, WorldOptions& options) {
+void draw_lite_mode_world(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
-  if (generator >= 9) options.node.minor = kBaseProtocolVersion;
-  if (generator >= 13) options.node.minor = 6;
-  if (generator == kGeneratorVersion) options.node.minor = wire::kProtocolVersion;
-  options.node.records_log_end = generator >= 14;
   constexpr u32 kWeightedClusterSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kWeightedClusterSizes[prng.below(std::size(kWeightedClusterSizes))];
   options.chaos = log_uniform(prng, milliseconds(500), milliseconds(1500));

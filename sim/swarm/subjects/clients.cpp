@@ -85,7 +85,7 @@ void draw_colliding_keys(GeneratorState& state) {
 void draw_keyspace_commands(GeneratorState& state) {
   WorldOptions& options = state.options;
   WorkloadOptions& workload = options.workload;
-  if (options.type != &kv::key_value_type() || !state.sample_enabled_from_high_end()) return;
+  if (options.type != &kv::key_value_type() || !state.sample_enabled()) return;
   // Commands that count or list all keys would expose the injected divergence to clients.
   if (options.faults.diverge_every != Duration{0}) return;
   workload.keyspace_ppm = static_cast<u32>(log_uniform(state.prng, u64{62'500}, u64{kMillion}));
@@ -97,7 +97,7 @@ void draw_keyspace_commands(GeneratorState& state) {
 void draw_read_only_transactions(GeneratorState& state) {
   WorldOptions& options = state.options;
   if (!state.sample_enabled() || options.workload.keyspace_ppm == 0) return;
-  if (i64{options.node.minor} + first_version(options) >= 6) options.workload.exec_ro_ppm = 125'000;
+  options.workload.exec_ro_ppm = 125'000;
 }
 
 /// Runs again after the stress profiles, because most of them disable pipelining.
@@ -119,7 +119,7 @@ void draw_pinned_clients(GeneratorState& state) {
 }
 
 void draw_sessions(GeneratorState& state) {
-  if (state.sample_enabled()) use_sessions(state.private_random_stream(2), state.options);
+  if (state.sample_enabled()) use_sessions(state.prng, state.options);
 }
 
 void use_read_heavy_workload(Prng& prng, WorkloadOptions& workload) {

@@ -50,10 +50,8 @@ void draw_accurate_clocks(GeneratorState& state) {
   if (state.options.node.leases) clock.majority_is_accurate = state.prng.chance({1, 2});
 }
 
-void enable_majority_clock(GeneratorState& state) { state.options.node.agrees_on_time = true; }
-
 void draw_leases(GeneratorState& state) {
-  if (state.sample_enabled()) use_leases(state.private_random_stream(3), state.options);
+  if (state.sample_enabled()) use_leases(state.prng, state.options);
 }
 
 /// Rounds event times and disables drift, so that timeouts coincide with other events.

@@ -33,14 +33,13 @@ void draw_lost_files(GeneratorState& state) {
 void draw_damaged_ranges(GeneratorState& state) {
   const Duration every = state.sample_or_zero(milliseconds(250), seconds(8));
   WorldOptions& options = state.options;
-  if (options.node.records_log_end && options.faults.corruptible_nodes_max != 0 &&
-      !needs_stable_leader(options)) {
+  if (options.faults.corruptible_nodes_max != 0 && !needs_stable_leader(options)) {
     options.faults.damaged_range_every = every;
   }
 }
 
 void draw_lost_votes(GeneratorState& state) {
-  const Duration every = state.sample_or_zero(milliseconds(500), seconds(4));
+  const Duration every = state.sample_or_zero(milliseconds(125), seconds(1));
   if (state.options.faults.corruptible_nodes_max != 0) state.options.faults.lost_vote_every = every;
 }
 
@@ -121,7 +120,6 @@ void corrupt_disks_often(Prng prng, WorldOptions& options) {
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.node.value_cache_bytes = 0;
-  options.node.compacts = options.node.repairs = true;
 }
 
 /// Corrupted nodes request snapshots while leaders of several terms coexist.

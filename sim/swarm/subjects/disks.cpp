@@ -83,7 +83,6 @@ void fill_disks(Prng prng, WorldOptions& options) {
   options.workload = {.clients = 4, .operations = 500, .think_mean = milliseconds(30)};
   options.workload.keys = static_cast<u32>(log_uniform(prng, 50, 400));
   options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 6'000, 24'000));
-  options.node.compacts = options.node.reserves = true;
 }
 
 /// Many entries exceed the preallocated segment. Follower replies are dropped, so followers hold
@@ -99,7 +98,6 @@ void write_oversized_entries(Prng prng, WorldOptions& options) {
   options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 30'000, 59'000));
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
-  options.node.compacts = true;
 }
 
 /// Gives some members small or slow disks under continuous overwrites. Nodes stay down until they

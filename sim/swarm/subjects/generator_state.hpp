@@ -7,12 +7,8 @@
 
 namespace snowflk::sim::swarm {
 
-/// The base protocol version since generator 9. Raising it requires a new generator version.
-inline constexpr u32 kBaseProtocolVersion = 5;
-
 struct GeneratorState {
   WorldOptions options;
-  u32 generator = 0;
 
   // Decisions that later generator steps depend on.
   bool is_fault_free = false;  // The world has no faults.
@@ -24,23 +20,16 @@ struct GeneratorState {
 
   // Set from the table before each generator step.
   Ratio probability;
-  Stream stream = Stream::swarm;
   Prng prng;
 
   /// Returns true with probability `probability`.
   bool sample_enabled() { return prng.chance(probability); }
-  bool sample_enabled_from_high_end() { return chance_from_high_values(prng, probability); }
 
   /// Returns a log-uniform sample with probability `probability`, and zero otherwise.
   Duration sample_or_zero(Duration low, Duration high) {
     return random_interval_or_zero(prng, low, high, probability);
   }
   u32 sample_or_zero(u32 low, u32 high) { return random_ppm_or_zero(prng, low, high, probability); }
-
-  /// A private random stream. REQUIRES: `number` > 0 and is unique within the generator version.
-  [[nodiscard]] Prng private_random_stream(u64 number) const {
-    return stream_of(options.seed, number, stream);
-  }
 };
 
 }  // namespace snowflk::sim::swarm

@@ -1,11 +1,19 @@
 // Rules out option combinations that a cluster cannot survive or the checkers cannot verify.
 #include <algorithm>
 
-#include "sim/base/pinned_bounds.hpp"
-#include "sim/base/versions.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
+
+namespace {
+
+/// Nodes run the previous release only in worlds that upgrade them, and only initial members do.
+void fit_versions_to_upgrades(WorldOptions& options) {
+  if (options.faults.upgrade_every == Duration{0}) return options.versions.clear();
+  options.versions.resize(initial_member_count(options), wire::kPreviousProtocolVersion);
+}
+
+}  // namespace
 
 /// Keeps the world within the fault model (docs/test/SEARCH.md).
 void enforce_fault_model(GeneratorState& state) {
@@ -20,10 +28,10 @@ void enforce_fault_model(GeneratorState& state) {
   }
   faults.permanent_faults_max =
       options.node.check_quorum ? std::min(faults.permanent_faults_max, minority) : 0;
-  faults.waits_for_bootstrap = options.node.introductions;
+  faults.waits_for_bootstrap = options.node.bootstraps;
   options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
   options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
-  if (!options.versions.empty()) options.versions.resize(options.nodes);
+  fit_versions_to_upgrades(options);
   // Allow time for random restart delays, and for each client to time out on a connection that a
   // power failure has silently broken.
   const Duration recovery_time =
@@ -34,9 +42,6 @@ void enforce_fault_model(GeneratorState& state) {
       one_way_delay * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
   options.converge_within =
       std::max(options.converge_within, seconds(10) + recovery_time + final_read_time);
-  // Older versions detect neither a wiped directory nor state divergence.
-  if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
-  if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
   if (faults.diverge_every == Duration{0}) return;
   faults.permanent_faults_max = 0;  // Resolving a divergence needs a majority of correct replicas.
   // An unreadable value blocks the state comparison until the scrubber finds it.
@@ -46,20 +51,11 @@ void enforce_fault_model(GeneratorState& state) {
   u64& keys_per_slice = options.node.slice_keys;
   keys_per_slice = std::min(
       std::max<u64>(keys_per_slice, 1 + options.workload.keys / u64{kComparedKeySlicesMax / 4}),
-      kDefaultNodeLimits.slice_keys);
-  options.converge_within = options.converge_within + seconds(30) +
-                            options.node.election_timeout_max * (3 * 10 * kComparedKeySlicesMax);
-}
-
-/// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
-/// limit there. A newly bootstrapped cluster also starts with the old behaviour.
-void constrain_state_size_limit(GeneratorState& state) {
-  NodeSettings& node = state.options.node;
-  const bool predates_full_state_snapshots =
-      protocol_version_at(node.minor, first_version(state.options)) < machine::kFullStateMinVersion;
-  if (predates_full_state_snapshots || node.introductions) {
-    node.state_bytes_max = kDefaultNodeLimits.state_bytes_max;
-  }
+      kProductionBounds.slice_keys);
+  const Duration comparison_time =
+      options.node.election_timeout_max * (3 * 10 * kComparedKeySlicesMax);
+  options.converge_within = std::max(
+      options.converge_within, seconds(60) + recovery_time + final_read_time + comparison_time);
 }
 
 void avoid_indeterminate_keys(WorldOptions& options) {

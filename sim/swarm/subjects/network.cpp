@@ -14,8 +14,8 @@ void draw_message_faults(GeneratorState& state) {
   network.loss_ppm = state.sample_or_zero(1'000, 300'000);
   network.duplicate_ppm = state.sample_or_zero(1'000, 200'000);
   network.reorder_ppm = state.sample_or_zero(1'000, 500'000);
-  network.tail_ppm = state.sample_or_zero(100, 2'000);
-  network.flip_ppm = state.sample_or_zero(100, 1'000);
+  network.tail_ppm = state.sample_or_zero(1'000, 20'000);
+  network.flip_ppm = state.sample_or_zero(1'000, 10'000);
 }
 
 void draw_long_message_delays(GeneratorState& state) {
@@ -36,14 +36,11 @@ void draw_forged_messages(GeneratorState& state) {
 }
 
 void draw_bandwidth_limit(GeneratorState& state) {
-  state.options.network.bytes_per_second = state.sample_or_zero(64'000, 256'000);
+  state.options.network.bytes_per_second = state.sample_or_zero(32'000, 128'000);
 }
 
-/// The full command mix writes less data, but should still saturate a bandwidth-limited link.
-void halve_bandwidth(GeneratorState& state) { state.options.network.bytes_per_second /= 2; }
-
 void draw_short_queues(GeneratorState& state) {
-  state.options.network.queue_max = state.sample_or_zero(2, 16);
+  state.options.network.queue_max = state.sample_or_zero(2, 6);
   state.options.network.drop_oldest = state.prng.chance({1, 2});
 }
 

@@ -4,7 +4,6 @@
 #include <iterator>
 
 #include "sim/base/log_uniform.hpp"
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
@@ -30,14 +29,13 @@ void draw_timeouts_and_sizes(GeneratorState& state) {
 /// Shortens the time for which a node queues a request while it knows no leader, so that some
 /// queued requests time out during an election and others do not.
 void draw_short_leader_wait(GeneratorState& state) {
-  Prng private_prng = state.private_random_stream(1);
-  if (!private_prng.chance(state.probability)) return;
-  state.options.node.park_timeout = log_uniform(private_prng, milliseconds(4), milliseconds(100));
+  if (!state.sample_enabled()) return;
+  state.options.node.park_timeout = log_uniform(state.prng, milliseconds(4), milliseconds(100));
 }
 
 /// With small segments, nodes soon take snapshots and merge files.
 void draw_small_segments(GeneratorState& state) {
-  if (!state.sample_enabled_from_high_end()) return;
+  if (!state.sample_enabled()) return;
   state.options.node.segment_bytes = 64 << 10;
   state.options.node.batch_bytes_max = log_uniform(state.prng, 1 << 10, 16 << 10);
 }
@@ -55,13 +53,15 @@ void draw_small_limits(GeneratorState& state) {
   Prng& prng = state.prng;
   constexpr Ratio kLoweringProbabilities[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio probability = kLoweringProbabilities[prng.below(std::size(kLoweringProbabilities))];
-  for (const PinnedNodeLimit& limit_spec : kPinnedNodeLimits) {
-    if (limit_spec.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
-    const u64 approximate_sqrt = u64{1} << (std::bit_width(limit_spec.default_value) / 2);
-    const u64 upper_limit =
-        std::min(limit_spec.default_value, 4 * std::max(limit_spec.least, approximate_sqrt));
-    const u64 small_limit = log_uniform(prng, limit_spec.least, upper_limit);
-    if (prng.chance(probability)) state.options.node.*limit_spec.member = small_limit;
+  for (const BoundRow& row : kBoundRows) {
+    if (row.field.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
+    // Smaller merges take so many steps that they would dominate the run.
+    const u64 least =
+        row.field.member == &NodeBounds::merge_records_max ? 64 : std::max<u64>(row.least, 1);
+    const u64 approximate_sqrt = u64{1} << (std::bit_width(row.shipped) / 2);
+    const u64 most = std::min(row.shipped, 4 * std::max(least, approximate_sqrt));
+    if (prng.chance(probability))
+      state.options.node.*row.field.member = log_uniform(prng, least, most);
   }
 }
 
@@ -74,29 +74,8 @@ void draw_watch_and_fetch_limits(GeneratorState& state) {
   if (state.sample_enabled()) node.held_answers_max = log_uniform(state.prng, u64{4}, u64{64});
 }
 
-void draw_storage_features(GeneratorState& state) {
-  NodeSettings& node = state.options.node;
-  node.compacts = state.sample_enabled();
-  node.repairs = state.prng.chance({node.compacts ? 3U : 1U, 4});
-  node.reserves = state.sample_enabled() && node.compacts;
-  node.scrub_interval = state.sample_or_zero(seconds(1), seconds(8));
-  node.copies_hints = state.sample_enabled();
-}
-
-void draw_server_storage_defaults(GeneratorState& state) {
-  NodeSettings& node = state.options.node;
-  if (state.sample_enabled()) {
-    node.compacts = node.repairs = node.reserves = node.copies_hints = true;
-  }
-}
-
-void draw_log_end_records(GeneratorState& state) {
-  NodeSettings& node = state.options.node;
-  node.records_log_end = state.sample_enabled() && node.minor >= kBaseProtocolVersion;
-}
-
-void draw_directory_id_exchange(GeneratorState& state) {
-  state.options.node.introductions = state.sample_enabled();
+void draw_scrub_interval(GeneratorState& state) {
+  state.options.node.scrub_interval = state.sample_or_zero(seconds(1), seconds(8));
 }
 
 void draw_request_batching(GeneratorState& state) {

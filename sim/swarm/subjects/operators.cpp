@@ -13,7 +13,6 @@ constexpr u32 kLargestCluster = 9;
 /// Adds disk wipes, because replacing a lost machine is a common reason for a membership change.
 void enable_disk_wipes(Prng& prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
   faults.corruptible_nodes_max = minority_of(options.nodes);
   faults.wipe_every = log_uniform(prng, milliseconds(500), seconds(4));
   faults.wrong_bootstrap_ppm = kMillion;
@@ -25,20 +24,18 @@ void change_members(Prng prng, WorldOptions& options) {
   const u32 cluster_size = options.nodes;
   const u32 reduced_initial_member_count =
       prng.chance({1, 2}) ? 1 : static_cast<u32>(1 + prng.below(cluster_size));
-  const u32 founders = prng.chance({1, 3}) ? reduced_initial_member_count : cluster_size;
-  options.node.founders = founders;
-  options.nodes =
-      std::clamp(founders + static_cast<u32>(1 + prng.below(8)), cluster_size, kLargestCluster);
+  const u32 initial_members = prng.chance({1, 3}) ? reduced_initial_member_count : cluster_size;
+  options.node.initial_members = initial_members;
+  options.nodes = std::clamp(initial_members + static_cast<u32>(1 + prng.below(8)), cluster_size,
+                             kLargestCluster);
   options.node.joint_changes = prng.chance({5, 6});
   faults.membership_change_every =
       options.chaos / static_cast<i64>(log_uniform(prng, u64{8}, u64{128}));
   // Joining nodes receive their snapshots one at a time, and each may span several segments.
   if (const u64 rate = options.network.bytes_per_second; rate != 0) {
-    const u64 bytes = u64{options.nodes - founders} * 6 * options.node.segment_bytes;
+    const u64 bytes = u64{options.nodes - initial_members} * 6 * options.node.segment_bytes;
     options.converge_within = options.converge_within + seconds(static_cast<i64>(bytes / rate));
   }
-  // Only initial members may run older versions.
-  if (options.versions.size() > founders) options.versions.resize(founders);
   // A membership change takes two round trips, so untargeted faults would rarely hit one.
   const Duration targeted_interval = log_uniform(prng, milliseconds(100), seconds(1));
   if (prng.chance({1, 2})) faults.targeted_fault_every = targeted_interval;
@@ -60,7 +57,7 @@ void draw_member_changes(GeneratorState& state) {
   if (!state.sample_enabled() || needs_stable_leader(options) || corrupts_sole_node(options)) {
     return;
   }
-  change_members(state.private_random_stream(1), options);
+  change_members(state.prng, options);
 }
 
 void draw_leadership_transfers(GeneratorState& state) {
@@ -86,28 +83,7 @@ void draw_mistaken_replacements(GeneratorState& state) {
 }
 
 void draw_upgrades(GeneratorState& state) {
-  state.options.faults.upgrade_every = state.sample_or_zero(seconds(1), seconds(16));
-}
-
-/// Starts all nodes one protocol version behind. Skipped if disks are wiped, because the older
-/// version may not detect a wipe.
-void draw_older_initial_version(GeneratorState& state) {
-  if (state.sample_enabled() && state.options.faults.wipe_every == Duration{0}) {
-    state.options.versions.assign(state.options.nodes, -1);
-  }
-}
-
-/// With probability `probability`, a cluster that starts one version behind tests the upgrade from
-/// protocol version 3 to 4. All other worlds use version 5.
-void draw_older_protocol(GeneratorState& state) {
-  const bool keeps_old_version = state.sample_enabled() && first_version(state.options) < 0;
-  if (!keeps_old_version) state.options.node.minor = kBaseProtocolVersion;
-}
-
-void draw_newest_protocol(GeneratorState& state) {
-  NodeSettings& node = state.options.node;
-  if (!state.sample_enabled() || node.minor != kBaseProtocolVersion) return;
-  node.minor = state.generator == kGeneratorVersion ? wire::kProtocolVersion : 6;
+  state.options.faults.upgrade_every = state.sample_or_zero(milliseconds(500), seconds(8));
 }
 
 /// An operator restarts one healthy node after another, as for an upgrade.
@@ -127,21 +103,15 @@ void do_rolling_restarts(Prng prng, WorldOptions& options) {
   options.workload.pipeline = static_cast<u32>(log_uniform(prng, 1, 4));
 }
 
-/// Clients send a newly added command while some nodes run a version that does not know it.
+/// A cluster with both releases is upgraded while nodes crash.
 void mix_versions(Prng prng, WorldOptions& options) {
-  options.versions.assign(options.nodes, 0);
-  options.versions[prng.below(options.nodes)] = -1;
-  for (i64& version : options.versions) {
-    if (prng.chance({1, 3})) version = -1;
+  options.versions.assign(options.nodes, wire::kProtocolVersion);
+  options.versions[prng.below(options.nodes)] = wire::kPreviousProtocolVersion;
+  for (u16& version : options.versions) {
+    if (prng.chance({1, 3})) version = wire::kPreviousProtocolVersion;
   }
   options.faults.upgrade_every = log_uniform(prng, seconds(1), seconds(8));
   options.faults.process_crash_every = log_uniform(prng, seconds(2), seconds(16));
-  options.workload.msetnx_ppm = 1'000'000;
-  // The newest command, MSETNX, changes only keys that do not exist.
-  options.workload.keys = static_cast<u32>(log_uniform(prng, 100, 2'000));
-  options.workload.value_bytes = static_cast<u32>(log_uniform(prng, 1, 200));
-  options.workload.any_command_ppm = 0;
-  options.workload.empty_ppm = 0;
 }
 
 /// Nodes lose votes and directory ids, and an operator replaces members, sometimes healthy ones.
@@ -155,13 +125,11 @@ void lose_metadata(Prng prng, WorldOptions& options) {
   faults.lost_file_every = log_uniform(prng, seconds(1), seconds(4));
   faults.lost_ids_ppm = 800'000;
   faults.operator_error_every = log_uniform(prng, milliseconds(500), seconds(4));
-  options.node.introductions = true;
 }
 
 /// An operator restores a follower from stale copies of its data directory.
 void restore_stale_backups(Prng prng, WorldOptions& options) {
   use_steady_write_workload(prng, options);
-  options.node.introductions = true;
   options.faults.corruptible_nodes_max = 1;
   options.faults.roll_back_every = log_uniform(prng, milliseconds(100), milliseconds(800));
 }

@@ -30,7 +30,6 @@ void force_snapshot_transfers(Prng prng, WorldOptions& options) {
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.node.value_cache_bytes = log_uniform(prng, 1 << 10, 64 << 10);
-  options.node.compacts = true;
 }
 
 /// Snapshots span many files, so crashes and leader changes interrupt their transfer. Some hint
@@ -51,7 +50,6 @@ void transfer_large_snapshots(Prng prng, WorldOptions& options) {
   faults.message_type_loss_every = random_interval_or_zero(prng, milliseconds(200), seconds(1));
   faults.corruptible_nodes_max = 1;
   faults.stale_read_every = random_interval_or_zero(prng, milliseconds(100), milliseconds(800));
-  options.node.repairs = true;
 }
 
 /// A user-defined state machine reaches its size limit, and nodes recover from its snapshots.

@@ -36,15 +36,14 @@ Finding check_match_index(const StepView& view, const Host& peer) {
 Finding check_recorded_peer_versions(const World& world, const StepView& view) {
   for (const Host& peer : world.supervisor().hosts()) {
     const u16 recorded_version = view.state->versions().of(peer.id);
-    if (recorded_version <= protocol_version_at(world.options().node.minor, peer.newest_version)) {
+    if (recorded_version <= peer.newest_version) {
       continue;
     }
     return bookkeeping_violation(
         view, "version",
         fmt::format("node {} has run version {} of the protocol; the newest version that node has "
                     "run is {}",
-                    peer.id.value, recorded_version,
-                    protocol_version_at(world.options().node.minor, peer.newest_version)));
+                    peer.id.value, recorded_version, peer.newest_version));
   }
   return std::nullopt;
 }

@@ -21,11 +21,9 @@ namespace {
 /// Returns true while faults that lose data must wait, because the cluster is still forming.
 bool is_cluster_still_forming(const World& world) {
   if (!world.options().faults.waits_for_bootstrap) return false;
-  const u16 initial_version =
-      protocol_version_at(world.options().node.minor, first_version(world.options()));
   const auto uses_initial_version = [&](const Host& node_host) {
     return full_node(node_host).versions().in_use(node_host.node->applied_index()) >=
-           initial_version;
+           lowest_initial_version(world.options());
   };
   const auto initial_members =
       world.supervisor().hosts().first(initial_member_count(world.options()));
@@ -110,12 +108,11 @@ class FullSystem final : public System {
   }
 
   [[nodiscard]] SearchTuning tuning() const override {
-    return {.min_protocol_version_to_mutate = swarm::kBaseProtocolVersion,
-            .search_crash_probe_budget_ppm = kMillion / 2};
+    return {.search_crash_probe_budget_ppm = kMillion / 2};
   }
   void apply_profile(u32 number, WorldOptions& options) const override {
     if (options.nodes < 3 || options.type->newest_version() > 1) return;
-    const auto profiles = swarm::profiles_of(hunt::Recipe::kDefaultCorpusGenerator);
+    const auto profiles = swarm::stress_profiles();
     WorldOptions profiled_options = options;
     profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt),
                                                profiled_options);

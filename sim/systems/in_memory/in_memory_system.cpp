@@ -46,9 +46,8 @@ void InMemorySystem::restrict_options(WorldOptions& options) const {
   WorkloadOptions& workload = options.workload;
   workload.any_command_ppm = workload.msetnx_ppm = workload.session_ppm = workload.keyspace_ppm = 0;
   NodeSettings& node = options.node;
-  node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
-  node.compacts_on_request = node.runs_connection_probe = node.records_log_end = false;
-  node.founders = node.randomized_settings_ppm = node.crash_probe_budget_ppm = 0;
+  node.bootstraps = node.leases = node.compacts_on_request = node.runs_connection_probe = false;
+  node.initial_members = node.randomized_settings_ppm = node.crash_probe_budget_ppm = 0;
 }
 
 std::optional<std::string> InMemorySystem::unsupported_option(const WorldOptions& options) const {

@@ -125,7 +125,16 @@ MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& sco
   empty.scope = scope;
   empty.nodes = std::clamp(empty.nodes, scope.nodes_min, scope.nodes_max);
   empty.checked = false;
-  return TimeScaleCalibration{empty, scenario::run_options(empty, 1)}.measure();
+  WorldOptions options = scenario::run_options(empty, 1);
+  // Nodes may use the timeouts that they are given. Those of generated worlds need no scaling,
+  // unlike the server's, which a scenario has by default.
+  const NodeSettings unscaled;
+  options.node.election_timeout_min = unscaled.election_timeout_min;
+  options.node.election_timeout_max = unscaled.election_timeout_max;
+  options.node.heartbeat_interval = unscaled.heartbeat_interval;
+  options.node.park_timeout = unscaled.park_timeout;
+  options.node.request_timeout = unscaled.request_timeout;
+  return TimeScaleCalibration{empty, options}.measure();
 }
 
 // A system may have short timeouts besides its longest. So an eighth of the worlds are not scaled,

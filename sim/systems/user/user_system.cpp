@@ -20,7 +20,7 @@ std::string_view builtin_raft_only_key(const scenario::Step& step) {
   }
   const auto* message = step.args_if<scenario::MessageArgs>();
   if (message == nullptr) return {};
-  if (!message->impossible.empty()) return "impossible";
+  if (!message->impossible.empty()) return "forge";
   if (message->term) return "term";
   if (message->last_entry) return "last_entry";
   if (message->entries) return "entries";

@@ -82,14 +82,10 @@ class FinalOperation {
   std::vector<OperationId> attempts_;
 };
 
-/// Checks that the store serves a compare-and-set. Skipped for older generator versions, whose
-/// saved traces lack this request and must still replay.
+/// Checks that the store serves a compare-and-set.
 bool serves_cas(RunState& run, const std::string& key) {
-  constexpr u32 kFirstGeneratorWithFinalCas = 14;
   const WorldOptions& options = run.world.options();
-  if (!options.user_code->store->has_cas || run.scenario->generator < kFirstGeneratorWithFinalCas) {
-    return true;
-  }
+  if (!options.user_code->store->has_cas) return true;
   return FinalOperation{run, run.world.now() + options.converge_within, key, stores::Operation::cas}
       .retry_until_served();
 }

@@ -10,7 +10,6 @@
 #include "sim/base/options.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/base/time/schedule.hpp"
-#include "sim/base/versions.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 #include "sim/world/plan/crash_triggers.hpp"
@@ -32,11 +31,12 @@ struct Host {
   Clock clock;
   Disk disk;
   Prng entropy;
-  u32 starts = 0;          // number of starts; identifies the current process
-  i64 version = 0;         // version offset of this process (sim/base/versions.hpp)
-  i64 next_version = 0;    // version offset for the next start
-  i64 newest_version = 0;  // highest version offset so far, including `next_version`
-  u64 frames_sent = 0;     // counted only while `version` is positive
+  u32 starts = 0;  // number of starts; identifies the current process
+  // The highest protocol version that the node offers: in this process, at its next start, and at
+  // any start so far or the next.
+  u16 version = wire::kProtocolVersion;
+  u16 next_version = wire::kProtocolVersion;
+  u16 newest_version = wire::kProtocolVersion;
   bool running = false;
   bool paused = false;
   VirtualTime awake_since;          // when its process last started or was resumed
@@ -76,7 +76,7 @@ struct Host {
     has_started = true;
     started_on_new_directory = std::exchange(lost_state_before_rejoin, false);
   }
-  void set_next_version(i64 next) {
+  void set_next_version(u16 next) {
     next_version = next;
     newest_version = std::max(newest_version, next);
   }
@@ -85,9 +85,7 @@ struct Host {
     return node->options().type != world.type;
   }
   /// Whether this host and `other` can establish a connection.
-  [[nodiscard]] bool can_connect(const Host& other) const {
-    return running && other.running && versions_compatible(version, other.version);
-  }
+  [[nodiscard]] bool can_connect(const Host& other) const { return running && other.running; }
   /// Schedules an immediate crash, after any immediate events that are already queued.
   void schedule_crash(const ScheduledCrash& crash, Schedule& schedule) const;
 
@@ -122,7 +120,7 @@ struct Host {
   void heal_disk(Schedule& schedule);
 
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
-                frames_sent, running, paused, awake_since, auto_restart, rejected_directory,
+                running, paused, awake_since, auto_restart, rejected_directory,
                 may_have_seen_healed_faults, has_started, wiped, lost_directory_id,
                 starts_with_bootstrap, starts_with_trust_state, has_wrong_member_list,
                 lost_state_before_rejoin, started_on_new_directory, rolled_back, diverged, copy,

@@ -98,7 +98,7 @@ class SimNode : public DescribedNode {
   /// The node's user-defined state machine, or null if it has none.
   [[nodiscard]] virtual const AnyMachine* user_state_machine() const { return nullptr; }
   /// Returns false if the node would discard this valid frame without processing it.
-  [[nodiscard]] virtual bool accepts_frame(NodeId /*from*/, Bytes /*frame*/) const { return true; }
+  [[nodiscard]] virtual bool accepts_frame(NodeId /*from*/) const { return true; }
   /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
   [[nodiscard]] virtual bool yields_between_tasks() const { return false; }
 

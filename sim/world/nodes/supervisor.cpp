@@ -21,7 +21,6 @@ node::Booted NodeSupervisor::boot(Host& host, const LifecycleContext& context) {
   host.may_have_seen_healed_faults = false;
   host.starts += 1;
   host.version = host.next_version;
-  host.frames_sent = 0;
   host.deadline = kNever;
   host.wake_at = kEndOfTime;
   host.wake_generation += 1;

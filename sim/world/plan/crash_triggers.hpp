@@ -19,30 +19,24 @@ struct ScheduledCrash {
   bool auto_restart = true;
   u8 in_flight_lane_mask = kAllLanes;  // disk queues whose first operation is in flight
   // For an upgrade: the version of the next start. A stopped node can be upgraded too.
-  std::optional<i64> version = std::nullopt;
+  std::optional<u16> version = std::nullopt;
 
   [[nodiscard]] u64 packed() const {
-    const u64 encoded_version = version ? static_cast<u64>(*version + kVersionShift) : 0;
     return static_cast<u64>(kind) | static_cast<u64>(unsynced) << 8 | u64{!auto_restart} << 16 |
-           u64{in_flight_lane_mask} << 17 | encoded_version << 25;
+           u64{in_flight_lane_mask} << 17 | u64{version.value_or(0)} << 25;
   }
   static ScheduledCrash unpacked(u64 packed_value) {
     ScheduledCrash order{.kind = static_cast<CrashKind>(packed_value & 0xff),
                          .unsynced = static_cast<Unsynced>(packed_value >> 8 & 0xff),
                          .auto_restart = (packed_value >> 16 & 1) == 0,
                          .in_flight_lane_mask = static_cast<u8>(packed_value >> 17)};
-    if (const u64 encoded_version = packed_value >> 25; encoded_version != 0) {
-      order.version = static_cast<i64>(encoded_version) - kVersionShift;
-    }
+    if (const auto next = static_cast<u16>(packed_value >> 25); next != 0) order.version = next;
     return order;
   }
-
- private:
-  static constexpr i64 kVersionShift = 8;  // added to the version, so 0 can mean "no upgrade"
 };
 
 /// The number of effects at which a random fault may crash a node: disk actions, frames and client
-/// replies. They are chosen by index, so extending the list needs a new generator version.
+/// replies.
 inline constexpr u32 kEffectCount = 21;
 /// REQUIRES: number < kEffectCount.
 std::string_view effect_name(u32 number);

@@ -183,11 +183,6 @@ void Faults::draw_details(ClassStreams& streams, NodeId leader, Fault& fault) co
     fault.nth = static_cast<u32>(2 + streams.target_prng.below(7));
     fault.crash = streams.target_prng.chance({1, 4}) ? CrashKind::machine : CrashKind::process;
   }
-  // Version offsets stay within 0 to `upgrade_ahead_max`. A node with a negative offset would have
-  // no protocol version in common with one that is two ahead.
-  if (kind == upgrade) {
-    fault.nth = static_cast<u32>(1 + streams.target_prng.below(options_.upgrade_ahead_max));
-  }
 }
 
 // Picks the leader half of the time, because faults there expose the most bugs.

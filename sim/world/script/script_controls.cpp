@@ -56,7 +56,7 @@ void ScriptControls::restart(NodeId id, bool bootstrap, bool uses_wrong_member_l
   schedule_now({.node = id.value, .incarnation = host.starts, .kind = EventKind::boot});
 }
 
-void ScriptControls::upgrade(NodeId id, i64 version, u8 in_flight_lane_mask) {
+void ScriptControls::upgrade(NodeId id, u16 version, u8 in_flight_lane_mask) {
   const ScheduledCrash crash{
       .auto_restart = false, .in_flight_lane_mask = in_flight_lane_mask, .version = version};
   schedule_now({.argument = crash.packed(), .node = id.value, .kind = EventKind::crash});

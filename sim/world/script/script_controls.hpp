@@ -27,7 +27,7 @@ class ScriptControls {
   /// Starts a stopped node. With `bootstrap`, it accepts an empty data directory.
   void restart(NodeId id, bool bootstrap = false, bool uses_wrong_member_list = false);
   /// Kills node `id` if it is running, and sets the version that it runs from its next start.
-  void upgrade(NodeId id, i64 version, u8 in_flight_lane_mask = kAllLanes);
+  void upgrade(NodeId id, u16 version, u8 in_flight_lane_mask = kAllLanes);
   /// Disables automatic restarts until faults are healed.
   void disable_auto_restart() { world_.supervisor().disable_auto_restart(); }
   void pause(NodeId id);

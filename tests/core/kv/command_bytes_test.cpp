@@ -117,8 +117,6 @@ TEST_CASE("the encoding of commands never changes") {
        "e1e9eead00000000100000000000000001090000010000000100000000000000"
        "9b8cf9050100000000000000000000006b00000000000000"},
   };
-  CHECK(key_value_type().make()->downgrade_command(command_of({"SET", "k", "v", "KEEPTTL"}), 4) ==
-        command_of({"SET", "k", "v"}));
   for (const PinnedCommand& row : rows) {
     INFO(std::string(row.words[0]));
     const auto payload = command_of(row.words);

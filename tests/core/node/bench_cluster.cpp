@@ -112,7 +112,7 @@ BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<voi
     options.batch_bytes_max = std::min<u64>(64ULL << 10, segment_bytes / 4);
     options.value_cache_bytes = 1ULL << 20;
     options.check_expensive_invariants = true;
-    options.reserves = false;  // Zero-filling the reserve file is slow.
+    options.reserves = false;  // The reserve file is slow to fill. Hints get no copies either.
     if (prepare) prepare(host(node));
     boot(node);
   }
@@ -141,10 +141,11 @@ void BenchCluster::boot(u32 node) {
   std::vector<std::byte> stored;
   for (const auto& [file, bytes] : booting.disk.contents()) {
     if (file.kind == bitcask::FileKind::ids) {
+      stored.resize(file.number * bitcask::kIdsFileBytes);  // The first file may be missing.
       stored.insert(stored.end(), bytes.begin(), bytes.end());
     }
   }
-  if (!stored.empty() || booting.options.joins) ids = stored;
+  if (!stored.empty() || booting.options.joins || !booting.has_preassigned_ids) ids = stored;
   step(node, node::Booted{.entropy = boots_ * 977, .files = files, .ids = ids});
 }
 

@@ -51,6 +51,7 @@ struct Host {
   std::map<std::string_view, u64> sent;  // bytes, by kind of frame
   u64 bytes_written = 0;
   i64 wall_offset_ms = 0;
+  bool has_preassigned_ids = true;      // without ids files, it boots as if bootstrap were over
   wire::FrameKind loses{};              // incoming frames of this kind are dropped
   bool disk_stopped = false;            // disk operations stay pending
   bool cut_off = false;                 // frames to and from it are lost
@@ -59,6 +60,13 @@ struct Host {
   std::function<bool(const bitcask::DiskAction&)> fails_before;
   std::function<void()> after_step;  // called before the step's messages are delivered
 };
+
+/// Prepares a cluster that stays at the old protocol version `version`, because member 3 is cut off
+/// and so cannot report its own.
+inline void hold_at_version(Host& host, u16 version) {
+  host.options.first_version = version;
+  host.cut_off = host.options.self == NodeId{3};
+}
 
 template <class Wanted>
 std::size_t events_of(const Host& host) {

@@ -40,7 +40,9 @@ struct ComponentRig {
     disk.settle();
     raft.emplace(raft_options(options), raft::HardState{}, raft::Log{}, LogIndex{}, Prng{1, 1, 1},
                  context.now);
-    membership.directories().disable_id_checks();
+    membership.directories().open(
+        bitcask::bootstrapped_ids({.cluster = options.cluster, .node = kOwnerSelf}, options.voters),
+        0);
     outbox.peers().up(kOwnerPeer, 1);
   }
   Requests::Dependencies lent() {

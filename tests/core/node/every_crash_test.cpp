@@ -93,7 +93,7 @@ class Life {
     options.segment_bytes = kLifeSegmentBytes;
     options.batch_bytes_max = 16 << 10;
     options.value_cache_bytes = 0;
-    options.repairs = options.reserves = false;
+    options.reserves = false;
     return options;
   }
 

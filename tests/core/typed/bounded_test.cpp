@@ -184,7 +184,7 @@ TEST_CASE("a state that was saved and loaded after any command decides like the 
 TEST_CASE("replicas that have lost their count agree once protocol version 5 begins") {
   BoundedState original = full_pile(4);
   std::string by_place;
-  original.save_in_positional_format(by_place);
+  original.state().save(by_place);
   BoundedState restarted = small_pile(4);
   REQUIRE(restarted.load_from_positional_format(by_place));
   // Until then, it behaves like a member on protocol version 4.

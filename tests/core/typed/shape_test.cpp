@@ -83,7 +83,7 @@ TEST_CASE("fields that only changed places are found by name, and give the same 
   BoundedState machine{type_of<Box<swapped::Plan>>()};
   REQUIRE(machine.load(bytes));
   std::string text;
-  machine.save_in_positional_format(text);
+  machine.state().save(text);
   Box<swapped::Plan> box;
   REQUIRE(decode(text, box));
   CHECK(box.content.home.x == 3);

@@ -187,10 +187,6 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
         "20 040000000000000003000000616263");
   check(kind_and_body(frame_of(ForwardReply{.id = 4, .reply = as_bytes("x")})),
         "21 04000000000000000100000078");
-  const std::vector<std::byte> ids(8, std::byte{5});
-  check(kind_and_body(frame_of(Introduction{
-            .term = Term{3}, .as_of = LogIndex{2}, .begun = true, .early = false, .ids = ids})),
-        "22 030000000000000002000000000000000100080000000505050505050505");
   check(kind_and_body(frame_of(ReplicatedTypeInfo{.type = as_bytes("abc")})), "23 03000000616263");
   check(kind_and_body(frame_of(InstallSnapshot{.term = Term{3},
                                                .last_included_index = LogIndex{7},
@@ -228,6 +224,8 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
         "6104000000000000000900000000000000");
   for (const auto& [was, expected] : frames_of_whole_raft()) check(was, expected);
   CHECK(kinds.size() == kFrameKinds.size());
+  CHECK(kRetiredHandshakeKind == 22);
+  CHECK_FALSE(kinds.contains("22"));
 }
 
 TEST_CASE("a whole frame has the encoding that other versions know") {
@@ -348,7 +346,7 @@ TEST_CASE("a reader of an earlier protocol version refuses the entry that begins
   CHECK_FALSE(must_close_stream(FrameFault::entry));
 }
 
-TEST_CASE("a configuration entry needs protocol version 5 and a valid payload") {
+TEST_CASE("a configuration entry needs a valid payload") {
   std::vector<std::byte> payload;
   raft::Configuration{{NodeId{1}, NodeId{2}}}.encode(payload);
   const auto frame_with = [](Bytes configuration) {
@@ -360,8 +358,9 @@ TEST_CASE("a configuration entry needs protocol version 5 and a valid payload") 
     return frame;
   };
   const auto frame = frame_with(payload);
-  CHECK(body_of<AppendEntriesView>(decode(kCluster, frame)).version() == 5);
-  CHECK_FALSE(decode(kCluster, frame, 4).has_value());
+  CHECK(body_of<AppendEntriesView>(decode(kCluster, frame)).has_configurations());
+  const auto commands = append_entries_frame({"abc"});
+  CHECK_FALSE(body_of<AppendEntriesView>(decode(kCluster, commands)).has_configurations());
   for (std::size_t size = 0; size < payload.size(); ++size) {
     CHECK(fault(frame_with(Bytes{payload}.first(size))) == "body");
   }

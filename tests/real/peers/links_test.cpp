@@ -224,6 +224,22 @@ TEST_CASE("the frame after one of a newer peer's kind is read correctly") {
   CHECK(one.core.frames[1] == as_text(vote(NodeId{2})));
 }
 
+TEST_CASE("the retired handshake of the previous release is dropped silently") {
+  Station one{NodeId{1}, three_ports()};
+  Plain plain{one.config.listen_peers.port};
+  plain.send(hello(kCluster, NodeId{2}, NodeId{1}));
+  std::vector<std::byte> retired = vote(NodeId{2});
+  retired[6] = static_cast<std::byte>(wire::kPreviousProtocolVersion);
+  retired[16] = static_cast<std::byte>(wire::kRetiredHandshakeKind);
+  plain.send(retired);
+  plain.send(vote(NodeId{2}));
+  REQUIRE(turn_until([&] { one.turn(); }, [&] { return !one.core.frames.empty(); }));
+  // The core would reject the frame, and the peer would be logged as a newer version.
+  CHECK(one.core.frames.front() == as_text(vote(NodeId{2})));
+  CHECK(one.links->frames_skipped() == 0);
+  CHECK(one.core.told == std::vector<std::string>{"up 2 1"});
+}
+
 TEST_CASE("a silent peer gets a ping, and is down if it does not answer") {
   Station one{NodeId{1}, three_ports(), milliseconds(200)};
   Plain plain{one.config.listen_peers.port};
@@ -341,10 +357,10 @@ TEST_CASE(
     one.turn();
     two.turn();
   };
-  two.links->update({}, DialPolicy::all, monotonic_now());
-  one.links->update(one.config.peers, DialPolicy::all, monotonic_now());
+  two.links->update({}, true, monotonic_now());
+  one.links->update(one.config.peers, true, monotonic_now());
   REQUIRE(turn_until(turn, [&] { return one.links->is_up(NodeId{2}); }));
-  one.links->update({}, DialPolicy::all, monotonic_now());
+  one.links->update({}, true, monotonic_now());
   const auto frame = vote(NodeId{1});
   one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = frame});
   CHECK(turn_until(turn, [&] { return !two.core.frames.empty(); }));

@@ -298,9 +298,9 @@ TEST_CASE("RESET restores the defaults of a session") {
 
 TEST_CASE("a node that cannot merge says why") {
   Desk desk;
-  desk.node.version = 3;
-  CHECK(desk.text("BGREWRITEAOF") == "ERR nodes merge only after all members are upgraded");
   desk.node.version = 4;
+  CHECK(desk.text("BGREWRITEAOF") == "ERR nodes merge only after all members are upgraded");
+  desk.node.version = 5;
   CHECK(desk.raw("BGREWRITEAOF").starts_with("+Background"));
   desk.node.running = false;
   desk.node.phase = "refusing";

@@ -1,5 +1,4 @@
 // Mixed protocol versions in one world: which frames are sent, accepted and rejected.
-#include "sim/base/versions.hpp"
 
 #include <map>
 
@@ -12,23 +11,19 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u16 kBase = kOldestProtocolVersion;
-constexpr wire::Sender kSender{
-    .cluster = ClusterId{kSimulatedClusterId}, .self = NodeId{2}, .minor = kBase};
+constexpr u16 kOld = wire::kPreviousProtocolVersion;
+constexpr u16 kNew = wire::kProtocolVersion;
 
-std::vector<std::byte> vote_frame(i64 version = 0) {
-  wire::Sender sender = kSender;
-  sender.minor = protocol_version_at(kBase, version);
+template <class Message>
+std::vector<std::byte> frame_from(u16 version, const Message& message) {
   std::vector<std::byte> frame;
-  wire::encode(sender,
-               raft::Message{raft::RequestVote{
-                   .term = Term{3}, .last_log_index = LogIndex{2}, .last_log_term = Term{1}}},
-               frame);
+  wire::encode({.cluster = ClusterId{kSimulatedClusterId}, .self = NodeId{2}, .minor = version},
+               message, frame);
   return frame;
 }
 
-std::optional<wire::FrameFault> fault_of(Bytes frame, i64 reader = 0) {
-  const auto read = wire::decode(kSender.cluster, frame, protocol_version_at(kBase, reader));
+std::optional<wire::FrameFault> fault_of(Bytes frame, u16 reader) {
+  const auto read = wire::decode(ClusterId{kSimulatedClusterId}, frame, reader);
   return read ? std::nullopt : std::optional{read.error()};
 }
 
@@ -41,10 +36,11 @@ struct Made {
   u64 breaks = 0;
 };
 
-WorldOptions calm(std::vector<i64> versions) {
+WorldOptions calm(std::vector<u16> versions) {
   WorldOptions options;
   options.seed = 7;
   options.versions = std::move(versions);
+  options.node.bootstraps = true;
   options.workload.operations = 400;
   options.workload.think_mean = milliseconds(5);
   return options;
@@ -93,13 +89,16 @@ u64 answers_of(const World& world) {
 }  // namespace
 
 TEST_CASE("a frame tells the version of its sender, and only neighbours read it") {
-  for (const i64 sender : {-2, -1, 0, 1, 2}) {
-    for (const i64 reader : {-2, -1, 0, 1, 2}) {
+  const raft::Message vote{
+      raft::RequestVote{.term = Term{3}, .last_log_index = LogIndex{2}, .last_log_term = Term{1}}};
+  for (u16 sender = kOld - 2; sender <= kNew + 2; ++sender) {
+    for (const u16 reader : {kOld, kNew}) {
       INFO(sender << " to " << reader);
-      const std::vector<std::byte> frame = vote_frame(sender);
-      CHECK(version_of_sender(kBase, frame) == sender);
-      CHECK(fault_of(frame, reader).has_value() == !versions_compatible(sender, reader));
-      if (!versions_compatible(sender, reader)) {
+      const std::vector<std::byte> frame = frame_from(sender, vote);
+      CHECK(wire::frame_protocol_version(frame) == sender);
+      if (sender + 1 >= reader && sender <= reader + 1) {
+        CHECK_FALSE(fault_of(frame, reader));
+      } else {
         CHECK(fault_of(frame, reader) == wire::FrameFault::version);
       }
     }
@@ -107,41 +106,24 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
 }
 
 TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
-  CHECK(version_introducing_frame(kBase, vote_frame()) == -kVersionOffsetMax);
-  for (i64 version = 1; version <= kVersionOffsetMax; ++version) {
-    for (const u64 number : {0U, 1U, 2U, 3U}) {
-      std::vector<std::byte> future_frame;
-      wire::Sender sender = kSender;
-      sender.minor = protocol_version_at(kBase, version);
-      append_future_frame(sender, version, number, future_frame);
-      CHECK(version_introducing_frame(kBase, future_frame) == version);
-      CHECK(version_of_sender(kBase, future_frame) == version);
-      CHECK(fault_of(future_frame, version - 1) == wire::FrameFault::kind);
-    }
-  }
-  const std::vector<std::byte> ids(sizeof(u64));
-  std::vector<std::byte> introduction;
-  wire::encode(kSender, wire::Introduction{.term = {}, .as_of = {}, .ids = ids}, introduction);
-  CHECK(version_introducing_frame(kBase, introduction) == 0);
-  CHECK_FALSE(fault_of(introduction));
-  CHECK_FALSE(fault_of(introduction, 1));
-  CHECK(fault_of(introduction, -1) == wire::FrameFault::kind);
+  static_assert(wire::kMinVersionOf<wire::ValueRequest> == kNew);
+  const std::vector<std::byte> frame = frame_from(kNew, wire::ValueRequest{.index = LogIndex{1}});
+  CHECK_FALSE(fault_of(frame, kNew));
+  CHECK(fault_of(frame, kOld) == wire::FrameFault::kind);
 }
 
-TEST_CASE("of a node that is one version ahead, only frames of its new kinds are refused") {
-  World world{calm({1})};
+TEST_CASE("nodes of the previous and the current version understand each other") {
+  World world{calm({kNew, kOld, kOld})};
   const Made made = run(world, seconds(5));
   CHECK(made.newer > 50);
   CHECK(made.older > 50);
-  REQUIRE(made.refused.size() == 1);
-  CHECK(made.refused.begin()->first == wire::FrameFault::kind);
-  CHECK(made.refused.begin()->second > 10);
+  CHECK(made.refused.empty());
   CHECK(made.breaks == 0);
   CHECK(answers_of(world) >= 390);
 }
 
 TEST_CASE("nodes of equal versions understand each other, whatever the version") {
-  for (const i64 version : {-2, -1, 1, 2}) {
+  for (const u16 version : {kOld, kNew}) {
     INFO(version);
     World world{calm({version, version, version})};
     const Made made = run(world, seconds(5));
@@ -151,53 +133,41 @@ TEST_CASE("nodes of equal versions understand each other, whatever the version")
   }
 }
 
-TEST_CASE(
-    "versions that differ by two do not understand each other, but the one between them does") {
-  World world{calm({1, 0, -1})};
-  const Made made = run(world, seconds(5));
-  CHECK(made.newer > 0);
-  CHECK(made.older > 0);
-  CHECK(made.refused.contains(wire::FrameFault::version));
-  CHECK(made.refused.contains(wire::FrameFault::kind));
-  CHECK_FALSE(world.links().streams().stream_is_up(NodeId{1}, NodeId{3}));
-  CHECK(world.links().streams().stream_is_up(NodeId{1}, NodeId{2}));
-}
-
-TEST_CASE("a node that is two versions ahead does not participate, and the others continue") {
-  World world{calm({0, 0, 2})};
-  const Made made = run(world, seconds(5));
-  CHECK(made.newer + made.older == 0);
-  CHECK(made.refused.contains(wire::FrameFault::version));
-  CHECK(full_node(world, NodeId{3}).raft()->commit_index().value == 0);
-  REQUIRE_FALSE(world.leader().nobody());
-  CHECK(full_node(world, world.leader()).raft()->commit_index().value > 50);
+TEST_CASE("frames of unknown kinds and distant versions are refused, and the cluster continues") {
+  WorldOptions options = calm({kNew, kOld, kNew});
+  options.network.forged_message_ppm = 100'000;
+  World world{options};
+  Made made = run(world, seconds(10));
+  CHECK(made.refused[wire::FrameFault::kind] > 0);
+  CHECK(made.refused[wire::FrameFault::version] > 0);
+  CHECK(answers_of(world) >= 300);
 }
 
 TEST_CASE("a node that is upgraded manually has its new version from its next start on") {
-  World world{calm({})};
+  World world{calm({kOld, kOld, kOld})};
   run(world, seconds(1));
-  ScriptControls{world}.upgrade(NodeId{2}, 1);
+  ScriptControls{world}.upgrade(NodeId{2}, kOld);
   const auto record = world.step_scripted();
   REQUIRE(record);
   REQUIRE(std::holds_alternative<NodeUpgraded>(record->what));
   CHECK(record->stopped);
   CHECK_FALSE(world.is_up(NodeId{2}));
-  CHECK(world.host(NodeId{2}).version == 0);
-  ScriptControls{world}.upgrade(NodeId{2}, -1);  // overrides the pending upgrade
+  ScriptControls{world}.upgrade(NodeId{2}, kNew);  // overrides the pending upgrade
   const auto again = world.step_scripted();
   REQUIRE(again);
   CHECK_FALSE(again->stopped);
+  CHECK(world.host(NodeId{2}).version == kOld);
   ScriptControls{world}.restart(NodeId{2});
   const Made made = run(world, seconds(1));
-  CHECK(world.host(NodeId{2}).version == -1);
-  CHECK(made.older > 0);
+  CHECK(world.host(NodeId{2}).version == kNew);
+  CHECK(made.newer > 0);
 }
 
 TEST_CASE("drawn upgrades reach every allowed version, and all nodes still understand each other") {
-  std::map<i64, u64> met;
+  std::map<u16, u64> met;
   u64 answers = 0;
   for (u64 seed = 1; seed <= 20; ++seed) {
-    WorldOptions options = calm({});
+    WorldOptions options = calm({kOld, kOld, kOld});
     options.seed = seed;
     options.faults.upgrade_every = seconds(3);
     options.faults.down_mean = milliseconds(100);
@@ -216,22 +186,13 @@ TEST_CASE("drawn upgrades reach every allowed version, and all nodes still under
     answers += answers_of(world);
   }
   CHECK(met.size() == 2);
-  CHECK(met[0] > 10);
-  CHECK(met[1] > 10);
+  CHECK(met[kOld] > 10);
+  CHECK(met[kNew] > 10);
   CHECK(answers > 20 * 300);
 }
 
-TEST_CASE("outside the fault model, an upgrade may bring a node two versions ahead") {
-  WorldOptions options = calm({});
-  options.faults.upgrade_every = seconds(1);
-  options.faults.upgrade_ahead_max = 2;
-  World world{options};
-  const Made made = run(world, seconds(20));
-  CHECK(made.refused.contains(wire::FrameFault::version));
-}
-
 TEST_CASE("the checksum finds a flipped bit in a frame between different versions") {
-  WorldOptions options = calm({1, 0, 1});
+  WorldOptions options = calm({kNew, kOld, kNew});
   options.network.flip_ppm = 300'000;
   World world{options};
   const Made made = run(world, seconds(5));  // no violation: all such frames were rejected

@@ -13,7 +13,6 @@ std::string header(u64 seed = 7, std::string_view schema = kSchema, u64 hash = 1
   std::string out;
   trace_file::append_header(out,
                             trace_file::Identity{.build = "a build",
-                                                 .generator = 2,
                                                  .scenario = "s.json",
                                                  .scenario_text = "{}",
                                                  .scenario_hash = hash,

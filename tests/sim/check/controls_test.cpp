@@ -17,9 +17,10 @@ Scenario with_lies(const std::string& unsynced) {
   for (char key = 'a'; key < 'f'; ++key) {
     writes += R"({"propose": ["SET", ")" + std::string{key} + R"(", 1]}, {"until": "answered"},)";
   }
-  auto scenario = parse(R"({"story": "s", "script": [{"until": "leader", "as": "first"},
-    {"run": "200ms"}, {"lie": "all"},)" +
-                        writes + R"({"power_cut": "all", "unsynced": ")" + unsynced + R"("},
+  auto scenario =
+      parse(R"({"format": 3, "story": "s", "script": [{"until": "leader", "as": "first"},
+    {"run": "200ms"}, {"ignore_syncs": "all"},)" +
+            writes + R"({"power_cut": "all", "unsynced": ")" + unsynced + R"("},
     {"restart": "all"}, {"run": "2s"}]})");
   if (!scenario) FAIL(describe("s", scenario.error()));
   return *std::move(scenario);
@@ -43,7 +44,7 @@ class Loss final : public Watcher {
 
 TEST_CASE("whenever a lying disk has lost an acknowledged write, a check reports it") {
   u64 flagged = 0;
-  for (const std::string unsynced : {"lost", "drawn"}) {
+  for (const std::string unsynced : {"lost", "random"}) {
     const Scenario scenario = with_lies(unsynced);
     for (u64 seed = 1; seed <= kSeeds; ++seed) {
       Loss loss;

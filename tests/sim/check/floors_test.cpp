@@ -10,7 +10,6 @@ namespace {
 TEST_CASE("each property is checked in a minimum share of the worlds that have its feature") {
   scenario::Scenario swarm;
   swarm.swarm = true;
-  swarm.generator = kGeneratorVersion;
   OutcomeCounts counts;
   // Properties with a low minimum rate need more than 100 worlds for a reliable sample.
   std::array<u64, kCoverageTrackedProperties.size()> sample{};

@@ -10,9 +10,9 @@ namespace snowflk::sim::page {
 namespace {
 
 std::string report_after_probe(const Checks::Probe& probe, u32 nodes = 3) {
-  const auto file =
-      *scenario::parse(R"({"story": "S.", "script": [{"until": "leader"}], "nodes": )" +
-                       std::to_string(nodes) + "}");
+  const auto file = *scenario::parse(
+      R"({"format": 3, "story": "S.", "script": [{"until": "leader"}], "nodes": )" +
+      std::to_string(nodes) + "}");
   ReportCollector columns{file, file.nodes};
   scenario::RunState run{file, run_options(file, 1), &columns};
   REQUIRE(execute_script(run));
@@ -43,7 +43,8 @@ TEST_CASE("only the failed stage of a probe is added to the HTML report") {
 }
 
 TEST_CASE("a probe that is found to have failed only later is shown at the stage that is named") {
-  const auto file = *scenario::parse(R"({"story": "S.", "script": [{"until": "leader"}]})");
+  const auto file =
+      *scenario::parse(R"({"format": 3, "story": "S.", "script": [{"until": "leader"}]})");
   ReportCollector columns{file, file.nodes};
   scenario::RunState run{file, run_options(file, 1), &columns};
   REQUIRE(execute_script(run));
@@ -83,9 +84,9 @@ TEST_CASE("the HTML report shows a stale read from a copy of one node") {
 }
 
 TEST_CASE("showing a failed probe does not change the result of the run") {
-  const auto file = *scenario::parse(R"({"story": "S.", "duration": "3s",
+  const auto file = *scenario::parse(R"({"format": 3, "story": "S.", "duration": "3s",
       "workload": {"clients": 1, "operations": 10},
-      "script": [{"until": "leader"}, {"lie": "all"}]})");
+      "script": [{"until": "leader"}, {"ignore_syncs": "all"}]})");
   ReportCollector columns{file, file.nodes};
   const auto shown = scenario::run(file, 1, &columns);
   const auto plain = scenario::run(file, 1, nullptr);

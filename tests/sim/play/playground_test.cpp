@@ -12,8 +12,8 @@
 namespace snowflk::sim::play {
 namespace {
 
-const std::string kFiveNodes = R"({"form": 2, "story": "Five.", "nodes": 6, "heal": false,
-  "node": {"release": "0.3", "founders": 5, "leases": true}, "network": {"delay_min": "40ms"},
+const std::string kFiveNodes = R"({"format": 3, "story": "Five.", "nodes": 6, "heal": false,
+  "node": {"initial_members": 5, "leases": true}, "network": {"delay_min": "40ms"},
   "script": [{"until": "leader"}, {"run": "3s"}]})";
 
 struct Shown {
@@ -63,7 +63,7 @@ std::string any_action(Prng& random) {
        R"("campaign": #)",
        R"("fill": #)",
        R"("free": "all")",
-       R"("rot": #, "entry": 2)",
+       R"("flip_bit": #, "entry": 2)",
        R"("compact": #)",
        R"("transfer": #)",
        R"("change": "add 6")",
@@ -71,9 +71,9 @@ std::string any_action(Prng& random) {
        R"("change": "remove #")",
        R"("chaos": "700ms")",
        R"("chaos": "0s")",
-       R"("by_hand": ["timers"])",
-       R"("by_hand": ["messages"])",
-       R"("by_hand": [])",
+       R"("manual": ["timers"])",
+       R"("manual": ["messages"])",
+       R"("manual": [])",
        R"("intercept": "any")",
        R"("intercept": "any"}, {"duplicate": "any", "newest": true)",
        R"("drop": "any")",
@@ -147,14 +147,14 @@ TEST_CASE("the playground says why it refuses, and can continue") {
 TEST_CASE("an intercepted message waits, and random faults come only while chaos lasts") {
   const auto run_script = [](std::string_view steps) {
     const std::string text =
-        fmt::format(R"({{"form": 2, "story": "S.", "heal": false, "script": [{}]}})", steps);
+        fmt::format(R"({{"format": 3, "story": "S.", "heal": false, "script": [{}]}})", steps);
     return scenario::run(*scenario::parse(text), 1, nullptr);
   };
-  CHECK(!run_script(R"({"by_hand": ["timers"]}, {"run": "1s"}, {"crash": 3}, {"campaign": 1},
+  CHECK(!run_script(R"({"manual": ["timers"]}, {"run": "1s"}, {"crash": 3}, {"campaign": 1},
     {"intercept": "pre_vote", "link": "1->2"}, {"run": "1s"}, {"expect": {"leaders": 0}},
     {"deliver": "pre_vote"}, {"until": {"leader": 1}})")
              .violation);
-  CHECK(!run_script(R"({"by_hand": ["timers"]}, {"run": "1s"}, {"crash": 3}, {"pause": 2},
+  CHECK(!run_script(R"({"manual": ["timers"]}, {"run": "1s"}, {"crash": 3}, {"pause": 2},
     {"campaign": 1}, {"run": "10ms"}, {"intercept": "pre_vote", "link": "1->2"}, {"resume": 2},
     {"run": "1s"}, {"expect": {"leaders": 0}}, {"deliver": "pre_vote"}, {"until": {"leader": 1}})")
              .violation);

@@ -114,8 +114,8 @@ TEST_CASE("a store gets only the faults in its fault model") {
 TEST_CASE("a script that exceeds the fault model is reported") {
   const auto goes_beyond = [](std::string_view claim, const stores::Survives& survives,
                               std::string_view steps) {
-    const std::string text =
-        fmt::format(R"({{"story": "A fault.", "script": [{{"run": "30ms"}}, {}]}})", steps);
+    const std::string text = fmt::format(
+        R"({{"format": 3, "story": "A fault.", "script": [{{"run": "30ms"}}, {}]}})", steps);
     CHECK(!ClaimingStore{stores::Survives{}}.run(text).is_outside_fault_model);
     const auto result = ClaimingStore{survives}.run(text);
     CHECK(result.is_outside_fault_model);
@@ -123,7 +123,8 @@ TEST_CASE("a script that exceeds the fault model is reported") {
           fmt::format("this run is outside the declared fault model: \"{}\"\n", claim));
   };
   // The first message is sent before its receiver starts, and the last event is the late one.
-  const std::string by_hand = R"({"story": "A fault.", "nodes": 2, "heal": false, "by_hand": )";
+  const std::string by_hand =
+      R"({"format": 3, "story": "A fault.", "nodes": 2, "heal": false, "manual": )";
   CHECK(ClaimingStore{{.loss = false, .reordering = false}}
             .run(by_hand + R"(["messages"], "script": [
       {"run": "30ms"}, {"deliver": "beat", "link": "1->2", "number": 2}]})")
@@ -138,7 +139,7 @@ TEST_CASE("a script that exceeds the fault model is reported") {
   goes_beyond("drift_ppm", {.drift_ppm = 500}, R"({"drift": 1, "ppm": 501})");
   goes_beyond("clock_jumps", {.clock_jumps = false}, R"({"jump": 1, "ms": -50})");
   goes_beyond("pauses", {.pauses = false},
-              R"({"by_hand": ["timers"]}, {"run": "50ms"}, {"wake": 1})");
+              R"({"manual": ["timers"]}, {"run": "50ms"}, {"wake": 1})");
   goes_beyond("delay", {.delay = 10ms}, held + R"({"deliver": "beat"})");
   goes_beyond("reordering", {.reordering = false}, held + R"({"deliver": "beat", "newest": true})");
   goes_beyond("loss", {.loss = false, .reordering = false}, held + R"({"drop": "beat"})");

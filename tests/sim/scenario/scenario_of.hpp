@@ -6,9 +6,10 @@
 
 namespace snowflk::sim::scenario {
 
-/// Parses a scenario from its JSON `members`, adding "story". Fails the test if it is invalid.
+/// Parses the JSON `members` as a scenario, adding "format" and "story". Fails the test on an
+/// error.
 inline Scenario scenario_of(const std::string& members) {
-  auto scenario = parse(R"({"story": "s", )" + members + "}");
+  auto scenario = parse(R"({"format": 3, "story": "s", )" + members + "}");
   if (!scenario) FAIL(describe(members, scenario.error()));
   return *std::move(scenario);
 }

@@ -55,7 +55,7 @@ TEST_CASE("a seed gives the same digest every time, and another seed gives anoth
 
 /// Runs `steps` in a cluster of three whose n1 leads. Returns the violation, or empty if none.
 std::string failure_message_of(const std::string& steps) {
-  const auto scenario = parse(R"({"story": "s", "by_hand": ["timers"], "script": [
+  const auto scenario = parse(R"({"format": 3, "story": "s", "manual": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
     {"campaign": 1}, {"until": "leader", "as": "first"}, {"until": "idle"},)" +
                               steps + "]}");
@@ -146,7 +146,7 @@ TEST_CASE("a held disk operation is finished manually, and a failed one stops th
             .empty());
   CHECK(ends(failure_message_of(R"({"hold_disk": 2}, {"finish": 2})"),
              "no disk operation of n2 is pending"));
-  CHECK(ends(failure_message_of(R"({"rot": 2, "entry": 50})"),
+  CHECK(ends(failure_message_of(R"({"flip_bit": 2, "entry": 50})"),
              "n2 has no durable entry 50 with a payload"));
   CHECK(
       failure_message_of(R"({"fail": 2, "operation": "sync"}, {"propose": ["SET", "x", 1], "to": 1},

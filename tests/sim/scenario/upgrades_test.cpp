@@ -18,27 +18,27 @@ namespace {
 u64 upgrades_in(FaultCounts faults) { return faults[fault_counter_index(FaultClass::upgrade)]; }
 
 Scenario scenario_of(const std::string& members) {
-  auto scenario = parse(R"({"story": "s", )" + members + "}");
+  auto scenario = parse(R"({"format": 3, "story": "s", )" + members + "}");
   if (!scenario) FAIL(describe("s", scenario.error()));
   return *std::move(scenario);
 }
 
 std::string error_of(const std::string& members) {
-  const auto scenario = parse(R"({"story": "s", )" + members + "}");
+  const auto scenario = parse(R"({"format": 3, "story": "s", )" + members + "}");
   REQUIRE_FALSE(scenario);
   return describe("x", scenario.error());
 }
 
 TEST_CASE("versions and upgrades stay the same when they are written and read again") {
-  const Scenario scenario = scenario_of(R"("versions": {"1": 1, "3": -2}, "recorded": true,
-    "script": [{"upgrade": [1, 2], "version": -1}, {"upgrade": 3, "version": 1, "under_way": "log"},
+  const Scenario scenario = scenario_of(R"("versions": {"1": 7, "3": 6}, "recorded": true,
+    "script": [{"upgrade": [1, 2], "version": 6}, {"upgrade": 3, "version": 7, "in_flight": "log"},
                {"deliver": "unknown", "link": "1->2"}])");
-  CHECK(scenario.versions == std::vector<i64>{1, 0, -2});
+  CHECK(scenario.versions == std::vector<u16>{7, 7, 6});
   const WorldOptions options = options_of(scenario, fault_free_options(scenario));
   CHECK(options.versions == scenario.versions);
   REQUIRE(scenario.script.size() == 3);
   CHECK(scenario.script[0].verb == Verb::upgrade);
-  CHECK(scenario.script[0].args<CrashArgs>().version == -1);
+  CHECK(scenario.script[0].args<CrashArgs>().version == 6);
   CHECK(scenario.script[0].nodes.size() == 2);
   CHECK(scenario.script[1].args<CrashArgs>().in_flight_lane == "log");
   const std::string text = write(scenario, options, "{}");
@@ -46,52 +46,53 @@ TEST_CASE("versions and upgrades stay the same when they are written and read ag
   REQUIRE(again);
   CHECK(again->versions == scenario.versions);
   CHECK(write(*again, options, "{}") == text);
-  CHECK(text.find(R"({"upgrade": 3, "version": 1, "under_way": "log"})") != std::string::npos);
+  CHECK(text.find(R"({"upgrade": 3, "version": 7, "in_flight": "log"})") != std::string::npos);
 }
 
 TEST_CASE("an invalid version is refused with a reason") {
   CHECK(error_of(R"("script": [{"upgrade": 1}])") ==
-        "x:1: $.script[0].upgrade: \"upgrade\" needs \"version\" (how many releases "
-        "the nodes are ahead of node.release; negative: behind)");
-  CHECK(error_of(R"("script": [{"upgrade": 1, "version": 3}])") ==
-        "x:1: $.script[0].version: expected an integer from -2 to 2, found 3");
-  CHECK(error_of(R"("script": [{"upgrad": 1, "version": 1}])") ==
+        "x:1: $.script[0].upgrade: \"upgrade\" needs \"version\" (the highest protocol "
+        "version that the nodes will offer)");
+  CHECK(error_of(R"("script": [{"upgrade": 1, "version": 5}])") ==
+        "x:1: $.script[0].version: expected an integer from 6 to 7, found 5");
+  CHECK(error_of(R"("script": [{"upgrad": 1, "version": 7}])") ==
         "x:1: $.script[0].upgrad: a step has no such key; the nearest is \"upgrade\"");
-  CHECK(error_of(R"("script": [{"crash": 1, "version": 1}])") ==
+  CHECK(error_of(R"("script": [{"crash": 1, "version": 7}])") ==
         "x:1: $.script[0].version: \"version\" cannot be combined with \"crash\"");
-  CHECK(error_of(R"("versions": {"4": 1})").starts_with("x:1: $.versions.4: "));
-  CHECK(error_of(R"("version": {"1": 1})") ==
+  CHECK(error_of(R"("versions": {"4": 6})").starts_with("x:1: $.versions.4: "));
+  CHECK(error_of(R"("version": {"1": 6})") ==
         "x:1: $.version: a scenario has no such key; the nearest is \"versions\"");
-  CHECK(error_of(R"("faults": {"upgrade_ahead_max": 3})")
-            .starts_with("x:1: $.faults.upgrade_ahead_max: "));
+  CHECK(error_of(R"("versions": {"1": 8})").starts_with("x:1: $.versions.1: "));
 }
 
-TEST_CASE("the story reports upgrades, and that versions refuse each other's messages") {
+TEST_CASE("the story reports upgrades, and that a node refuses the messages of later versions") {
   const std::string text = story::told(
-      R"({"story": "s", "script": [{"until": "leader", "as": "a"}, {"upgrade": 1, "version": 1},
-          {"restart": 1}, {"run": "1s"}, {"upgrade": 1, "version": 0}, {"restart": 1}]})",
+      R"({"format": 3, "story": "s", "versions": {"1": 6, "2": 6}, "script": [{"until": "leader"},
+          {"upgrade": 1, "version": 7}, {"restart": 1}, {"run": "1s"},
+          {"upgrade": 1, "version": 6}, {"restart": 1}]})",
       1);
-  CHECK(story::has(text, "is killed; it will start 1 version ahead of this build"));
-  CHECK(story::has(text, "is killed; it will start with this build's version"));
-  CHECK(story::has(text, "refuses a message from n1: its message type is unknown"));
-  const std::string apart = story::told(
-      R"({"story": "s", "heal": false, "versions": {"1": -2}, "script": [{"run": "1s"}]})", 1);
-  CHECK(story::has(apart, "the two nodes' protocol versions are incompatible"));
+  CHECK(story::has(text, "is killed; it will start with protocol version 7"));
+  CHECK(story::has(text, "is killed; it will start with protocol version 6"));
+  const std::string forged = story::told(
+      R"({"format": 3, "story": "s", "duration": "20s", "network": {"forged": "10%"}})", 1);
+  CHECK(story::has(forged, ": its message type is unknown"));
+  CHECK(story::has(forged, "the two nodes' protocol versions are incompatible"));
 }
 
 TEST_CASE("a world summary shows a node's version only if it is not that of this build") {
   WorldOptions options;
-  options.versions = {0, 1};
+  options.versions = {7, 6};
   World world{options};
   while (world.step(VirtualTime{1'000'000})) {
   }
   const std::string text = print(timeline::summarize_world(world));
-  CHECK(story::count_of(text, "version +1 (releases ahead of node.release)") == 1);
+  CHECK(story::count_of(text, "protocol version 6 (the previous release)") == 1);
   CHECK(story::count_of(text, "version ") == 1);
 }
 
 TEST_CASE("upgrades are counted as faults, and fault coverage lists them") {
   const Scenario scenario = scenario_of(R"("nodes": 5, "duration": "10s",
+                                          "versions": {"1": 6, "2": 6, "3": 6, "4": 6, "5": 6},
                                           "faults": {"upgrade_every": "3s"},
                                           "workload": {"operations": 300})");
   FaultCoverageCollector ledger;
@@ -116,7 +117,6 @@ class Watching final : public Watcher {
     if (frame == nullptr) return;
     if (frame->ahead > 0) newer += 1;
     if (frame->ahead < 0) older += 1;
-    if (frame->is_incompatible) is_incompatible += 1;
     if (frame->damaged) damaged += 1;
   }
   void narrate(const World& world, std::string_view text) override {
@@ -132,9 +132,8 @@ class Watching final : public Watcher {
   }
   u64 newer = 0;
   u64 older = 0;
-  u64 is_incompatible = 0;
   u64 damaged = 0;
-  std::vector<i64> versions;
+  std::vector<u16> versions;
   std::vector<u64> commits;
 
  private:
@@ -143,9 +142,9 @@ class Watching final : public Watcher {
 
 TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
   for (const std::string faults : {R"("upgrade_every": "2s")", R"("upgrade_every": "1s",
-       "upgrade_ahead_max": 2, "process_crash_every": "5s")"}) {
+       "process_crash_every": "5s")"}) {
     const Scenario scenario = scenario_of(R"("duration": "5s", "heal": false,
-      "versions": {"2": 1}, "network": {"flip": "1%"},
+      "versions": {"1": 6, "3": 6}, "network": {"flip": "1%"},
       "workload": {"clients": 3, "operations": 200}, "faults": {"down_mean": "50ms", )" +
                                           faults + "}");
     for (u64 seed = 1; seed <= 4; ++seed) {
@@ -160,16 +159,12 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
       const RunResult result = run_with_options(recording.scenario, recording.options, &again);
       CHECK_FALSE(result.violation);
       CHECK(first.newer > 0);
-      CHECK(first.is_incompatible > 0);
       CHECK(first.damaged > 0);
       CHECK(again.versions == first.versions);
       CHECK(again.commits == first.commits);
       CHECK(again.newer == first.newer);
       CHECK(again.older == first.older);
-      CHECK(again.is_incompatible == first.is_incompatible);
-      // The recorder omits damaged frames of newer kinds. They are rejected like all damaged ones.
-      CHECK(again.damaged <= first.damaged);
-      CHECK(again.damaged + 5 > first.damaged);
+      CHECK(again.damaged == first.damaged);
       const auto upgrades =
           std::ranges::count(recording.scenario.script, Verb::upgrade, &Step::verb);
       CHECK(upgrades_in(result.faults) == static_cast<u64>(upgrades));
@@ -181,7 +176,7 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
 TEST_CASE("the shrinker removes upgrades that a failure does not need") {
   // Disks that ignore fsync cause a violation in any version.
   const Scenario scenario = scenario_of(R"("duration": "3s", "disk": {"lying_sync": "100%"},
-    "versions": {"1": 1},
+    "versions": {"1": 6, "2": 6},
     "faults": {"power_cut_every": "900ms", "down_mean": "100ms", "upgrade_every": "2s"},
     "workload": {"clients": 2, "operations": 40, "keys": 3})");
   const WorldOptions options = run_options(scenario, 1);
@@ -198,13 +193,13 @@ TEST_CASE("the shrinker removes upgrades that a failure does not need") {
 
 TEST_CASE("if the shrinker removes a node, the others keep their versions") {
   search::RecordedRun recording;
-  recording.scenario = scenario_of(R"("versions": {"1": 1, "2": -1, "3": 2})");
+  recording.scenario = scenario_of(R"("versions": {"1": 7, "2": 6, "3": 7})");
   recording.options = options_of(recording.scenario, fault_free_options(recording.scenario));
   const auto smaller = search::smaller_clusters(recording);
   REQUIRE(smaller.size() >= 3);
-  CHECK(smaller[0].options.versions == std::vector<i64>{1, -1});
-  CHECK(smaller[1].options.versions == std::vector<i64>{1, 2});
-  CHECK(smaller[2].options.versions == std::vector<i64>{-1, 2});
+  CHECK(smaller[0].options.versions == std::vector<u16>{7, 6});
+  CHECK(smaller[1].options.versions == std::vector<u16>{7, 7});
+  CHECK(smaller[2].options.versions == std::vector<u16>{6, 7});
 }
 
 }  // namespace

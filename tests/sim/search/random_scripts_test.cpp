@@ -18,10 +18,10 @@ namespace {
 // In these patterns, # is a random node, @ a random file, and (a|b) one of the alternatives.
 
 constexpr auto kScriptWorlds = std::to_array<std::string_view>({
-    R"("swarm": true, "mode": "protocol", "generator": 14, "duration": "0s")",
-    R"~("node": {"release": "0.(1|2|3)"})~",
-    R"("node": {"release": "0.3", "leases": true})",
-    R"("release": "current", "node": {"leases": (true|false)})",
+    R"("swarm": true, "mode": "protocol", "duration": "0s")",
+    R"("clock": {"synchronized": false}, "node": {"bootstraps": (true|false)})",
+    R"("versions": {"1": 6}, "node": {"bootstraps": (true|false), "leases": (true|false)})",
+    R"("node": {"leases": (true|false)})",
 });
 
 /// Every script uses these, so that its cluster makes progress.
@@ -43,25 +43,25 @@ constexpr auto kAnyNodeSteps = std::to_array<std::string_view>({
     R"({"drift": #, "ppm": (-|)(100|50000)})",
     R"({"jump": #, "ms": (-|)5000})",
     R"~({"(hold_disk|release_disk|finish)": #})~",
-    R"({"by_hand": [(|"timers"|"timers", "messages"|"timers", "messages", "disks")]})",
-    R"({"redraw": #})",
-    R"({"give_up": "first"})",
-    R"~({"leave_out": #, "how": "(down|isolated|deaf|mute|frozen)"})~",
+    R"({"manual": [(|"timers"|"timers", "messages"|"timers", "messages", "disks")]})",
+    R"({"reseed": #})",
+    R"({"disconnect_client": "first"})",
+    R"~({"fail_permanently": #, "how": "(down|isolated|deaf|mute|frozen)"})~",
 });
 
 constexpr auto kFullNodeSteps = std::to_array<std::string_view>({
     R"~({"(stop|compact)": #})~",
-    R"({("by_hand": ["reads"]|"finish_read": #|"finish_read": #)})",
+    R"({("manual": ["reads"]|"finish_read": #|"finish_read": #)})",
     R"~({"(fill|free)": #})~",
     R"({"wipe": #})",
     R"~({"(copy|roll_back)": #})~",
     R"({("diverge": #|"propose": ["MSET", "planted", "wrong", "planted", "right"])})",
-    R"({("by_hand": ["streams"]|"stream_up": "#->*"|"stream_down": "#->*")})",
-    R"({"upgrade": #, "version": (0|1)})",
+    R"({("manual": ["streams"]|"stream_up": "#->*"|"stream_down": "#->*")})",
+    R"({"upgrade": #, "version": (6|7)})",
     R"~({"fail": #, "operation": "(read|write|sync)"})~",
-    R"~({"(rot|bad_sector|stale_read)": #, "file": @, "byte": (0|40|4096)})~",
+    R"~({"(flip_bit|bad_sector|stale_read)": #, "file": @, "byte": (0|40|4096)})~",
     R"~({"misdirected_(read|write)": #, "file": @, "other_file": @})~",
-    R"({("lose_file": #, "file": @|"mend": #)})",
+    R"({("lose_file": #, "file": @|"clear_disk_faults": #)})",
     R"~({"(zero_range|stale_range|truncate_file)": #, "file": @, "byte": (0|40|4096)})~",
 });
 
@@ -79,7 +79,7 @@ class RandomScript {
     }
     std::string pattern = fmt::format(R"("nodes": {}, {}, "recorded": true, )", nodes_, world);
     pattern += R"("workload": {"clients": 0}, "heal": (true|false), )";
-    pattern += R"("by_hand": [(|"messages"|"timers", "messages")], "script": [)";
+    pattern += R"("manual": [(|"messages"|"timers", "messages")], "script": [)";
     if (below(4) != 0) pattern += R"({"campaign": #}, {"exchange": "all"}, )";
     pattern += R"({"propose": ["SET", "k", 0], "to": #, "as": "first"})";
     for (u64 left = 5 + below(36); left > 0; --left) pattern += fmt::format(",\n{}", pick(steps));
@@ -123,7 +123,7 @@ TEST_CASE("random scripts fail correct nodes only outside the fault model") {
   u64 excused = 0;
   for (u64 seed = 1; seed <= scripts; ++seed) {
     const std::string members = RandomScript{seed}.draw();
-    INFO(fmt::format(R"({{"story": "s", "seed": {}, {}}})", seed, members));
+    INFO(fmt::format(R"({{"format": 3, "story": "s", "seed": {}, {}}})", seed, members));
     const RunResult result = run(scenario_of(members), seed, nullptr);
     if (!result.violation) continue;
     INFO(result.violation->property << ": " << result.violation->sentence);

@@ -51,7 +51,7 @@ bool is_told_whole(const scenario::Scenario& scenario, u64 seed, ReadScheduling 
 }
 
 TEST_CASE("the recording of a random world runs from its file as it does in memory") {
-  const auto scenario = scenario::parse(R"({"story": "Any.", "swarm": true})");
+  const auto scenario = scenario::parse(R"({"format": 3, "story": "Any.", "swarm": true})");
   REQUIRE(scenario);
   const u64 worlds = snowflk::testing::iteration_count(2, 30, 200);
   u64 whole = 0;
@@ -82,7 +82,7 @@ TEST_CASE("the recording of a random world runs from its file as it does in memo
 // timer deadline.
 TEST_CASE("with the times of its reads, most runs are repeated input by input") {
   const auto scenario =
-      scenario::parse(R"({"story": "Any.", "swarm": true, "generator": 4, "duration": "4s"})");
+      scenario::parse(R"({"format": 3, "story": "Any.", "swarm": true, "duration": "4s"})");
   REQUIRE(scenario);
   u64 told = 0;
   u64 told_without = 0;

@@ -4,13 +4,18 @@
 
 #include <array>
 #include <functional>
+#include <ostream>
 #include <string>
 #include <tuple>
 #include <vector>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/scenario/scenario_of.hpp"
 #include "tests/support/cases.hpp"
 
 namespace snowflk::sim::search {
@@ -27,6 +32,12 @@ struct Traces {
   std::vector<u64> used_bytes;
   u64 damaged = 0;  // corrupted frames
   friend bool operator==(const Traces&, const Traces&) = default;
+  friend std::ostream& operator<<(std::ostream& out, const Traces& traces) {
+    return out << fmt::format(
+               "bad_sector_reads={} sectors_at_risk={} commits={} used_bytes={} damaged={}",
+               traces.bad_sector_reads, traces.sectors_at_risk, traces.commits, traces.used_bytes,
+               traces.damaged);
+  }
 };
 
 class Watching final : public scenario::Watcher {
@@ -64,9 +75,9 @@ class Watching final : public scenario::Watcher {
 
 /// A single node, so that its own disk decides everything that it does.
 scenario::Scenario of_faults(const std::string& faults) {
-  const auto scenario = scenario::parse(R"({"story": "Faults of one kind.", "nodes": 1,
+  const auto scenario = scenario::parse(R"({"format": 3, "story": "Faults of one kind.", "nodes": 1,
     "duration": "4s", "heal": false, "workload": {"clients": 3, "operations": 200, "keys": 4},
-    "faults": {"rot_nodes_max": 1, "machine_crash_every": "600ms", "down_mean": "50ms", )" +
+    "faults": {"corruptible_nodes_max": 1, "machine_crash_every": "600ms", "down_mean": "50ms", )" +
                                         faults + "}}");
   if (!scenario) FAIL(scenario::describe("faults", scenario.error()));
   return *scenario;
@@ -117,7 +128,7 @@ RecordedRun as_it_was(const RecordedRun& recording) { return recording; }
 
 Twice run_twice(const scenario::Scenario& scenario, u64 seed,
                 const std::function<RecordedRun(const RecordedRun&)>& rewrite = as_it_was,
-                ReadScheduling reads = ReadScheduling::automatic) {
+                ReadScheduling reads = ReadScheduling::manual_scheduling) {
   Recorder recorder{reads};
   Watching first{&recorder};
   Watching again{nullptr};
@@ -205,69 +216,82 @@ TEST_CASE("a crash leaves an operation in progress in the same state as when it 
   CHECK(differ > 0);
 }
 
-TEST_CASE("partial reads and damaged frames are recorded") {
-  const auto scenario = scenario::parse(R"({"story": "Three.", "nodes": 3, "duration": "3s",
-    "heal": false, "workload": {"clients": 3, "operations": 200, "keys": 4},
+scenario::Scenario with_partial_reads(const std::string& faults) {
+  return scenario::scenario_of(R"("nodes": 3, "duration": "3s", "heal": false,
+    "workload": {"clients": 3, "operations": 200, "keys": 4},
     "network": {"flip": "1/50"}, "disk": {"short": "1/10"},
-    "faults": {"process_crash_every": "600ms", "down_mean": "50ms"},
-    "node": {"value_cache_bytes": 1}})");
-  if (!scenario) FAIL(scenario::describe("parts", scenario.error()));
+    "node": {"value_cache_bytes": 1, "segment_bytes": 4194304}, "faults": )" +
+                               faults);
+}
+
+TEST_CASE("partial reads and damaged frames are recorded") {
+  const scenario::Scenario scenario =
+      with_partial_reads(R"({"process_crash_every": "600ms", "down_mean": "50ms"})");
   u64 short_reads = 0;
   u64 damaged = 0;
-  int surplus = 0;  // matching runs minus differing runs
   for (u64 seed = 1; seed <= snowflk::testing::iteration_count(21, 21, 31); ++seed) {
     INFO("seed " << seed);
-    const Twice times = run_twice(*scenario, seed, as_it_was, ReadScheduling::manual_scheduling);
+    const Twice times = run_twice(scenario, seed);
     CHECK(times.first == times.again);
-    // With instant reads, a short read may stop the node before a message it originally answered.
-    const Twice hasty = run_twice(*scenario, seed);
-    surplus += hasty.first == hasty.again ? 1 : -1;
     short_reads += times.short_reads;
     damaged += times.first.damaged;
   }
-  CHECK(surplus > 0);
   CHECK(short_reads > 0);
   CHECK(damaged > 0);
 }
 
+// With instant reads, a short read may stop a node before a message that it originally answered.
+// Most runs with restarts need their reads recorded.
+TEST_CASE("most runs without restarts can be repeated with instant reads") {
+  const scenario::Scenario scenario = with_partial_reads("{}");
+  int surplus = 0;  // matching runs minus differing runs
+  for (u64 seed = 1; seed <= 11; ++seed) {
+    const Twice hasty = run_twice(scenario, seed, as_it_was, ReadScheduling::automatic);
+    surplus += hasty.first == hasty.again ? 1 : -1;
+  }
+  CHECK(surplus > 0);
+}
+
 TEST_CASE("a node that was still reading when it crashed has no operation in progress") {
-  const auto scenario = scenario::parse(R"({"story": "Slow reads.", "nodes": 1, "duration": "4s",
-    "heal": false, "workload": {"clients": 3, "operations": 200, "keys": 4},
-    "disk": {"read_mean": "20ms"},
-    "faults": {"process_crash_every": "150ms", "down_mean": "50ms"}})");
-  if (!scenario) FAIL(scenario::describe("slow reads", scenario.error()));
-  const auto all_under_way = [](const RecordedRun& recording) {
+  const scenario::Scenario scenario = scenario::scenario_of(R"("nodes": 1, "heal": false,
+    "disk": {"read_mean": "20ms"}, "script": [
+      {"run": "1s"}, {"propose": ["SET", "x", 1]}, {"run": "2s"},
+      {"crash": 1}, {"restart": 1}, {"run": "10ms"}, {"power_cut": 1}])");
+  const auto all_in_flight = [](const RecordedRun& recording) {
     RecordedRun changed = recording;
     for (std::size_t at = 0; at < recording.scenario.script.size(); ++at) {
-      if (recording.scenario.script[at].verb != scenario::Verb::crash) continue;
+      if (recording.scenario.script[at].verb != scenario::Verb::power_cut) continue;
       changed = with_all_in_flight_at(changed, at);
     }
     return changed;
   };
-  u64 differ = 0;
-  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(3, 6, 6); ++seed) {
+  for (u64 seed = 1; seed <= 6; ++seed) {
     INFO("seed " << seed);
-    const Twice times = run_twice(*scenario, seed);
+    const Twice times = run_twice(scenario, seed, as_it_was, ReadScheduling::automatic);
     CHECK(times.first == times.again);
-    const Twice without = run_twice(*scenario, seed, all_under_way);
-    if (without.first != without.again) differ += 1;
+    const Twice without = run_twice(scenario, seed, all_in_flight, ReadScheduling::automatic);
+    CHECK(without.first != without.again);
   }
-  CHECK(differ > 0);
 }
 
 TEST_CASE("streams are recorded, but most runs can be repeated without them too") {
-  const auto scenario = scenario::parse(R"({"story": "A pair.", "nodes": 2, "duration": "3s",
-    "heal": false, "workload": {"clients": 3, "operations": 200, "keys": 4},
-    "faults": {"reset_every": "200ms"},
-    "priorities": {"depth": 3, "steps": 2000, "window": "200ms"}})");
-  REQUIRE(scenario);
+  const auto pair = [](bool bootstraps) {
+    return scenario::scenario_of(fmt::format(R"("nodes": 2, "duration": "3s", "heal": false,
+      "workload": {{"clients": 3, "operations": 200, "keys": 4}},
+      "faults": {{"reset_every": "200ms"}}, "node": {{"bootstraps": {}, "segment_bytes": 4194304}},
+      "priorities": {{"depth": 3, "steps": 2000, "window": "200ms"}})",
+                                             bootstraps));
+  };
+  const scenario::Scenario fresh = pair(true);
+  // Nodes that bootstrap send a handshake on each new stream, so their runs depend more on streams.
+  const scenario::Scenario formed = pair(false);
   u64 told = 0;
   u64 automatic = 0;
   const u64 runs = snowflk::testing::iteration_count(10, 60, 60);
   for (u64 seed = 1; seed <= runs; ++seed) {
-    const Twice times = run_twice(*scenario, seed);
+    const Twice times = run_twice(fresh, seed);
     if (times.first == times.again) told += 1;
-    const Twice without = run_twice(*scenario, seed, with_automatic_streams);
+    const Twice without = run_twice(formed, seed, with_automatic_streams);
     if (without.first == without.again) automatic += 1;
   }
   CHECK(told >= runs * 58 / 60);

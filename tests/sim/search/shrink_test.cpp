@@ -17,7 +17,7 @@ namespace {
 
 /// Fails without a bug in the core: the disks ignore fsync, and the power is cut.
 scenario::Scenario of_lying_disks() {
-  const auto scenario = scenario::parse(R"({
+  const auto scenario = scenario::parse(R"({"format": 3,
     "story": "Disks that lie about their syncs, and lose power.", "nodes": 3, "duration": "3s",
     "disk": {"lying_sync": "100%"}, "faults": {"power_cut_every": "900ms", "down_mean": "100ms"},
     "workload": {"clients": 2, "operations": 40, "keys": 3}})");
@@ -62,10 +62,10 @@ TEST_CASE("a recording of a failed run fails in the same way, without any draws"
 }
 
 TEST_CASE("a failure outside the fault model is not like one inside it") {
-  const auto failure_of = [](const std::string& keys, const std::string& steps) {
+  const auto failure_of = [](const std::string& steps) {
     const auto scenario =
-        scenario::parse(R"({"story": "A fault.", "heal": false, )" + keys + R"("script": [)" +
-                        steps + R"(, {"expect": {"term": {"1": 99}}}]})");
+        scenario::parse(R"({"format": 3, "story": "A fault.", "heal": false, "script": [)" + steps +
+                        R"(, {"expect": {"term": {"1": 99}}}]})");
     if (!scenario) FAIL(scenario::describe(steps, scenario.error()));
     return run_candidate(*scenario, 1).failure;
   };
@@ -75,31 +75,30 @@ TEST_CASE("a failure outside the fault model is not like one inside it") {
     CHECK(outside.is_same_failure(outside));
     CHECK(inside.is_same_failure(outside));
   };
-  const std::string written = R"({"run": "10ms"}, {"campaign": 1}, {"run": "1s"}, {"copy": 2},
-    {"propose": ["MSET", "planted", "wrong", "planted", "right"]}, {"run": "1s"}, )";
-  for (const std::string fault : {R"({"diverge": 2})", R"({"roll_back": 2})"}) {
-    check(failure_of(R"("form": 2, )", written + fault), failure_of("", written + fault));
-  }
+  const std::string written = R"({"run": "100ms"}, {"campaign": 1}, {"run": "1s"}, {"copy": 2},
+    {"propose": ["SET", "x", "1"]}, {"run": "1s"}, )";
+  // Only a leader can detect a rollback.
+  const std::string rolled_back = R"({"roll_back": 2})";
+  check(failure_of(written + rolled_back), failure_of(written + R"({"crash": 1}, )" + rolled_back));
   const std::string misled = R"({"restart": 2, "wrong_members": true})";
-  check(failure_of("", written + R"({"crash": 2}, )" + misled),
-        failure_of("", written + R"({"wipe": 2}, )" + misled));
+  check(failure_of(written + R"({"crash": 2}, )" + misled),
+        failure_of(written + R"({"wipe": 2}, )" + misled));
 }
 
-TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair it") {
-  const auto scenario = scenario::parse(R"({"form": 2, "story": "A state changes.", "nodes": 3,
-    "duration": "3s", "heal": false, "faults": {"diverge_every": "300ms", "rot_nodes_max": 1}})");
+TEST_CASE("a drawn divergence is within the fault model") {
+  const auto scenario = scenario::parse(R"({"format": 3, "story": "A state changes.", "nodes": 3,
+    "duration": "3s", "heal": false,
+    "faults": {"diverge_every": "300ms", "corruptible_nodes_max": 1}})");
   if (!scenario) FAIL(scenario::describe("divergence", scenario.error()));
-  WorldOptions options = scenario::run_options(*scenario, 1);
-  CHECK(!scenario::run_with_options(*scenario, options, nullptr).is_outside_fault_model);
-  options.node.repairs = false;
-  CHECK(scenario::run_with_options(*scenario, options, nullptr).is_outside_fault_model);
+  CHECK(!scenario::run(*scenario, 1, nullptr).is_outside_fault_model);
 }
 
 TEST_CASE("a stale page exceeds the fault model until its batch can have a sync marker") {
   const auto exceeds_after = [](const std::string& wait) {
-    const auto scenario = scenario::parse(R"({"story": "The last page is stale.", "nodes": 1,
+    const auto scenario =
+        scenario::parse(R"({"format": 3, "story": "The last page is stale.", "nodes": 1,
       "heal": false, "script": [{"until": {"role": {"1": "leader"}}}, {"run": ")" +
-                                          wait + R"("},
+                        wait + R"("},
       {"stale_read": 1, "file": "seg-0000000000000001.log", "byte": 8192}]})");
     if (!scenario) FAIL(scenario::describe("stale", scenario.error()));
     const Failure failure = run_candidate(*scenario, 1).failure;
@@ -111,8 +110,8 @@ TEST_CASE("a stale page exceeds the fault model until its batch can have a sync 
 }
 
 TEST_CASE("an initial member that is lost before its cluster begins exceeds the fault model") {
-  const auto scenario = scenario::parse(R"({"story": "n2 never starts.", "nodes": 3,
-    "node": {"introductions": true}, "script": [{"leave_out": 2, "how": "down"}]})");
+  const auto scenario = scenario::parse(R"({"format": 3, "story": "n2 never starts.", "nodes": 3,
+    "node": {"bootstraps": true}, "script": [{"fail_permanently": 2, "how": "down"}]})");
   REQUIRE(scenario.has_value());
   const Failure failure = run_candidate(*scenario, 1).failure;
   CHECK(failure.property == "convergence");
@@ -121,8 +120,8 @@ TEST_CASE("an initial member that is lost before its cluster begins exceeds the 
 
 TEST_CASE("a failure that comes late is found again in a world where it comes early") {
   const auto scenario = scenario::parse(R"({
-    "story": "Leaders seldom change.", "nodes": 3, "duration": "120s", "heal": false,
-    "faults": {"process_crash_every": "100s"}, "expect": {"events_max": {"became_leader": 1}}})");
+    "format": 3, "story": "Leaders seldom change.", "nodes": 3, "duration": "900s", "heal": false,
+    "faults": {"process_crash_every": "800s"}, "expect": {"events_max": {"became_leader": 1}}})");
   if (!scenario) FAIL(scenario::describe("seldom", scenario.error()));
   const AttemptResult late = run_candidate(*scenario, 1);
   REQUIRE(!late.failure.none());
@@ -137,7 +136,9 @@ TEST_CASE("a failure that comes late is found again in a world where it comes ea
 
 TEST_CASE("a run that fails in the reads after the healing is recorded with its clients") {
   const auto scenario = scenario::parse(R"({
-    "story": "There is no time to read all keys.", "nodes": 3, "duration": "500ms",
+    "format": 3, "story": "There is no time to read all keys.", "nodes": 3, "duration": "500ms",
+    "node": {"election_timeout_min": "150ms", "election_timeout_max": "300ms",
+             "heartbeat_interval": "50ms", "bootstraps": false},
     "converge_within": "500ms", "network": {"delay_min": "4ms"},
     "workload": {"clients": 1, "operations": 2, "keys": 90}})");
   REQUIRE(scenario.has_value());
@@ -154,7 +155,8 @@ TEST_CASE("a run that fails in the reads after the healing is recorded with its 
 
 TEST_CASE("a transaction keeps its result when a write before its WATCH is removed") {
   const auto scenario = scenario::parse(R"({
-    "story": "A watched key stays unchanged.", "form": 2, "nodes": 1, "script": [
+    "format": 3, "story": "A watched key stays unchanged.", "nodes": 1,
+    "node": {"bootstraps": false}, "script": [
       {"after": "1s", "propose": ["SET", "other", "1"]},
       {"after": "1s", "propose": ["SET", "a", "1"]},
       {"after": "10ms", "propose": ["SNOWFLK.WATCH", "a"]},
@@ -239,10 +241,12 @@ TEST_CASE("a request to stop ends a search within a run, and nothing is adopted 
 
 TEST_CASE("a run that fails while it waits to give up a removed request can be saved") {
   // The wiped nodes vote again in term 1, during the last step's wait.
-  const auto scenario = scenario::scenario_of(R"("recorded": true, "heal": false, "script": [
+  const auto scenario = scenario::scenario_of(R"("recorded": true, "heal": false,
+    "node": {"election_timeout_min": "150ms", "election_timeout_max": "300ms",
+             "heartbeat_interval": "50ms", "bootstraps": false}, "script": [
     {"propose": ["GET", "x"], "as": "read"}, {"after": "2s", "crash": "all"},
     {"wipe": 1}, {"wipe": 2}, {"wipe": 3}, {"restart": "all", "bootstrap": true},
-    {"after": "5s", "give_up": "read"}])");
+    {"after": "5s", "disconnect_client": "read"}])");
   const RecordedRun recording =
       without_steps({.scenario = scenario, .options = scenario::run_options(scenario, 1)}, 0, 1);
   const Failure failure = run_candidate(recording).failure;
@@ -263,8 +267,9 @@ TEST_CASE("a shrunk recording written as a file fails in the same way") {
 }
 
 TEST_CASE("the step that makes a node leader says so, and no other step does") {
-  const auto scenario = scenario::parse(R"({"story": "s", "recorded": true, "heal": false,
-    "by_hand": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 2]},
+  const auto scenario =
+      scenario::parse(R"({"format": 3, "story": "s", "recorded": true, "heal": false,
+    "manual": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 2]},
     {"propose": ["SET", "x", "1"], "to": 1, "as": "op1"}, {"campaign": 3}, {"isolate": 1},
     {"exchange": [3, 2]}]})");
   if (!scenario) FAIL(scenario::describe("leaders", scenario.error()));
@@ -315,8 +320,9 @@ TEST_CASE("unscripted timers and disks run automatically only from that step on"
 }
 
 TEST_CASE("messages flow by themselves up to a step, and a silent node crashes") {
-  const auto scenario = scenario::parse(R"({"story": "n3 is cut off.", "nodes": 3, "recorded": true,
-    "by_hand": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 3]},
+  const auto scenario =
+      scenario::parse(R"({"format": 3, "story": "n3 is cut off.", "nodes": 3, "recorded": true,
+    "manual": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 3]},
     {"propose": ["SET", "a", "1"]}, {"exchange": [1, 2]}, {"exchange": [1, 2]}]})");
   if (!scenario) FAIL(scenario::describe("cut off", scenario.error()));
   const RecordedRun exact{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
@@ -376,8 +382,9 @@ TEST_CASE("any next read may fail, and a partial read brings one byte") {
 
 TEST_CASE("steps between two turns are removed, or replaced by an exchange at the end") {
   using scenario::Verb;
-  const auto parsed = scenario::parse(R"({"story": "s", "recorded": true, "heal": false,
-    "by_hand": ["timers", "messages"], "script": [{"campaign": 1},
+  const auto parsed =
+      scenario::parse(R"({"format": 3, "story": "s", "recorded": true, "heal": false,
+    "manual": ["timers", "messages"], "script": [{"campaign": 1},
     {"deliver": "pre_vote", "link": "1->2"}, {"propose": ["SET", "x", "1"]},
     {"deliver": "pre_vote_reply", "link": "2->1"}, {"deliver": "pre_vote", "link": "1->3"}]})");
   if (!parsed) FAIL(scenario::describe("turns", parsed.error()));
@@ -395,6 +402,7 @@ TEST_CASE("steps between two turns are removed, or replaced by an exchange at th
 
 TEST_CASE("node options are reset one number at a time, never to a value that nodes refuse") {
   RecordedRun recording;
+  recording.options = scenario::fault_free_options(recording.scenario);
   recording.options.node.segment_bytes = 1 << 20;
   recording.options.node.batch_bytes_max = 1 << 18;
   recording.options.node.entries_per_message_max = 1;

@@ -9,7 +9,8 @@ namespace snowflk::sim::search {
 namespace {
 
 RecordedRun schedule_with(const std::string& keys) {
-  const auto read = scenario::parse(R"({"story": "Steps.", "recorded": true, )" + keys + "}");
+  const auto read =
+      scenario::parse(R"({"format": 3, "story": "Steps.", "recorded": true, )" + keys + "}");
   if (!read) FAIL(scenario::describe(keys, read.error()));
   return {.scenario = *read, .options = scenario::run_options(*read, 1)};
 }
@@ -20,7 +21,7 @@ std::string finding_of(const RecordedRun& recording) {
 
 TEST_CASE("unscripting startup and timers leaves each disk unchanged") {
   const RecordedRun exact = schedule_with(R"("heal": false,
-    "by_hand": ["timers", "messages", "disks"], "script": [
+    "manual": ["timers", "messages", "disks"], "script": [
       {"release_disk": 1}, {"release_disk": 2}, {"campaign": 1}, {"exchange": [1, 2, 3]},
       {"propose": ["SET", "a", "1"]}, {"exchange": [1, 2, 3]}],
     "expect": {"applied": {"1": 2, "3": 0}})");
@@ -30,8 +31,8 @@ TEST_CASE("unscripting startup and timers leaves each disk unchanged") {
 }
 
 TEST_CASE("an unscripted disk stays automatic after a later by_hand step") {
-  const RecordedRun exact = schedule_with(R"("heal": false, "nodes": 1, "by_hand": ["timers"],
-    "script": [{"campaign": 1}, {"by_hand": ["disks"]}, {"propose": ["SET", "a", "1"]},
+  const RecordedRun exact = schedule_with(R"("heal": false, "nodes": 1, "manual": ["timers"],
+    "script": [{"campaign": 1}, {"manual": ["disks"]}, {"propose": ["SET", "a", "1"]},
       {"finish": 1, "all": true}], "expect": {"value": {"a": "1"}})");
   REQUIRE(finding_of(exact).empty());
   CHECK(finding_of(with_automatic_disk(exact, 1, false)).empty());
@@ -39,7 +40,7 @@ TEST_CASE("an unscripted disk stays automatic after a later by_hand step") {
 }
 
 TEST_CASE("unscripting the tail keeps commands and faults, and steps are removed by kind") {
-  const RecordedRun exact = schedule_with(R"("heal": false, "by_hand": ["timers", "messages"],
+  const RecordedRun exact = schedule_with(R"("heal": false, "manual": ["timers", "messages"],
     "script": [{"campaign": 1}, {"exchange": [1, 2]}, {"crash": 3},
       {"propose": ["GET", "a"]}, {"propose": ["GET", "b"]}, {"propose": ["GET", "c"]},
       {"propose": ["SET", "a", "1"]}, {"exchange": [1, 2]}],
@@ -56,8 +57,8 @@ TEST_CASE("unscripting the tail keeps commands and faults, and steps are removed
 TEST_CASE("a compaction replaces the writes that fill segments, also with reads manually") {
   std::string writes;
   for (int at = 0; at < 100; ++at) writes += R"(, {"propose": ["SET", "a", "1"]})";
-  const RecordedRun exact = schedule_with(R"("heal": false, "nodes": 1, "by_hand": ["reads"],
-    "node": {"compacts": true, "release": "0.2", "segment_bytes": 65536, "batch_bytes_max": 16384},
+  const RecordedRun exact = schedule_with(R"("heal": false, "nodes": 1, "manual": ["reads"],
+    "node": {"segment_bytes": 65536, "batch_bytes_max": 16384},
     "expect": {"events_max": {"snapshot_taken": 0}}, "script": [{"run": "1s"})" +
                                           writes + "]");
   const Failure failure = run_candidate(exact).failure;
@@ -71,13 +72,14 @@ TEST_CASE("a compaction replaces the writes that fill segments, also with reads 
 }
 
 TEST_CASE("a message that the run dropped need not arrive when faults heal") {
-  const auto read = scenario::parse(R"({"story": "Nobody hears n1.", "heal": false, "script": [
+  const auto read = scenario::parse(R"({"format": 3, "story": "Nobody hears n1.", "heal": false,
+    "node": {"bootstraps": false}, "script": [
     {"after": "10ms", "isolate": 1}, {"campaign": 1, "pre_vote": false}, {"run": "20ms"}]})");
   REQUIRE(read.has_value());
   const WorldOptions options = scenario::run_options(*read, 1);
   Recorder recorder;
   static_cast<void>(scenario::run_with_options(*read, options, &recorder));
-  const RecordedRun end = schedule_with(R"("script": [{"by_hand": ["timers"]}],
+  const RecordedRun end = schedule_with(R"("script": [{"manual": ["timers"]}],
     "expect": {"term": {"1": 1, "2": 0}})");
   const auto finding_after = [&](const std::vector<scenario::Step>& steps) {
     RecordedRun told = recorder.recording(*read, options, false);

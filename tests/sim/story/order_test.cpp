@@ -50,14 +50,14 @@ class OrderFixture {
     record.at = VirtualTime{millisecond * 1'000'000};
     record.node = NodeId{node};
     record.what = what;
-    record.effects = &none_;
+    record.effects = &effects;
     story_.observe(record, actor_of(world_, record.node), world_.history());
   }
   std::string text;
+  node::Effects effects;  // of each event
 
  private:
   World world_;
-  node::Effects none_;
   Story story_;
 };
 
@@ -97,9 +97,12 @@ TEST_CASE("crashes and pauses are never held back, because other events may foll
 }
 
 TEST_CASE("lines that come together are counted together") {
-  const std::string text = told(file("storage/disk_full.json"), 1);
-  CHECK(has(text, "times more: its disk fails to create: no space; has no space for more"));
-  CHECK(count_of(text, "its disk fails to create: no space\n") <= 2);
+  OrderFixture of;
+  of.effects.events.emplace_back(bitcask::Event{bitcask::NoSpace{}});
+  for (i64 ms = 1; ms <= 4; ++ms) of.happen(ms, 1, kFailed);
+  of.happen(9, 1, DiskStalled{});
+  CHECK(has(of.text, "(3 times more: a read from its disk fails; has no space for more entries)"));
+  CHECK(count_of(of.text, "a read from its disk fails\n") == 1);
 }
 
 }  // namespace

@@ -66,8 +66,9 @@ TEST_CASE("entries that a leader sent ahead beyond a gap are refused only once")
 
 TEST_CASE("a rejection is reported only once the node sends it") {
   // n3 cannot store the new term, so its reply waits for the disk.
-  const std::string held = R"({"story": "s", "heal": false, "by_hand": ["timers", "messages"],
-    "rest_after_steps": true,
+  const std::string held =
+      R"({"format": 3, "story": "s", "heal": false, "manual": ["timers", "messages"],
+    "quiesce_after_steps": true,
     "script": [{"campaign": 1}, {"exchange": [1, 2]}, {"crash": 1}, {"restart": 1},
       {"campaign": 2, "pre_vote": false},
       {"exchange": [1, 2]}, {"hold_disk": 3}, {"deliver": "append_entries", "link": "2->3"})";
@@ -76,11 +77,16 @@ TEST_CASE("a rejection is reported only once the node sends it") {
 }
 
 TEST_CASE("in a run of many operations, only refusals that depend on the logs are reported") {
-  const std::string text = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 13, false);
-  CHECK(!has(text, "it voted for"));
-  CHECK(!has(text, "rejects the pre-vote"));
-  CHECK(!has(text, "lacks entry"));
-  CHECK(has(text, "its own log is more up to date"));
+  bool is_reported = false;
+  for (u64 seed = 1; seed <= 10 || (seed <= 100 && !is_reported); ++seed) {
+    CAPTURE(seed);
+    const std::string text = told(R"({"format": 3, "story": "Any.", "swarm": true})", seed, false);
+    CHECK(!has(text, "it voted for"));
+    CHECK(!has(text, "rejects the pre-vote"));
+    CHECK(!has(text, "lacks entry"));
+    is_reported = is_reported || text.contains("its own log is more up to date");
+  }
+  CHECK(is_reported);
 }
 
 }  // namespace

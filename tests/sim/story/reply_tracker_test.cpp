@@ -11,7 +11,7 @@ TEST_CASE("a command that a node refuses is reported with the node's error") {
 }
 
 TEST_CASE("a command fails if its node is down, and has an unknown outcome if its node crashes") {
-  const std::string text = told(R"({"story": "s", "script": [
+  const std::string text = told(R"({"format": 3, "story": "s", "script": [
       {"until": "leader", "as": "old"}, {"run": "100ms"},
       {"hold": "append_entries"}, {"propose": ["SET", "x", 1], "to": "old"}, {"run": "20ms"},
       {"crash": "old"}, {"propose": ["SET", "x", 2], "to": "old"}, {"until": "answered"},

@@ -28,8 +28,8 @@ TEST_CASE("the story of figure 8 shows the logs as the figure draws them") {
 
 TEST_CASE(
     "in a run of many operations commits are summarized, and single entries are not reported") {
-  const std::string text =
-      told(R"({"story": "s", "workload": {"clients": 3, "operations": 300}})", 1, false);
+  const std::string text = told(
+      R"({"format": 3, "story": "s", "workload": {"clients": 3, "operations": 300}})", 1, false);
   CHECK(has(text, "commits entries "));
   CHECK(!has(text, ": SET"));
   CHECK(std::ranges::count(text, '\n') < 60);
@@ -38,11 +38,14 @@ TEST_CASE(
 TEST_CASE(
     "a leader's entries are reported before a log shows them, even in a run of many operations") {
   const std::string text = told(file("replication/duplicates_and_reordering.json"), 1, false);
-  CHECK(has(text, "appends entries 2 to 3\n"));
-  CHECK(has(text, "appends entries 4 to 102, commits entries 1 to 102\n"));
+  CHECK(has(text, "appends entries 2 to 4, commits entries 1 to 3\n"));
+  CHECK(has(text, "appends entries 99 to 102, commits entries 99 to 102\n"));
   // A command that waited for a leader is appended after the election, and not before.
-  const std::string waited = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 12, false);
-  const auto elected = waited.find("is elected: leads term 2\n");
+  const std::string waited = told(R"({"format": 3, "story": "s", "manual": ["timers"],
+      "heal": false, "script": [{"run": "100ms"}, {"propose": ["SET", "x", 1], "to": 1},
+      {"campaign": 1}, {"run": "100ms"}]})",
+                                  1, false);
+  const auto elected = waited.find("is elected: leads term 1\n");
   const auto appended = waited.find("appends entry 2: ");
   REQUIRE(elected != std::string::npos);
   REQUIRE(appended != std::string::npos);
@@ -88,7 +91,7 @@ TEST_CASE("an entry is reported as the same command when it is appended and when
 }
 
 TEST_CASE("a node is called by the name that the script gave it last") {
-  const std::string text = told(R"({"story": "s", "by_hand": ["timers"], "script": [
+  const std::string text = told(R"({"format": 3, "story": "s", "manual": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
     {"campaign": 1}, {"until": "leader", "as": "early"}, {"until": "idle"}, {"run": "1s"},
     {"campaign": 2}, {"until": "leader", "as": "other"}, {"until": "idle"}, {"run": "1s"},
@@ -103,9 +106,10 @@ TEST_CASE("a node is called by the name that the script gave it last") {
 }
 
 TEST_CASE("what a node does repeatedly is reported once and counted") {
-  const std::string text = told(R"({"story": "s", "script": [{"until": "leader", "as": "l"},
+  const std::string text =
+      told(R"({"format": 3, "story": "s", "script": [{"until": "leader", "as": "l"},
     {"isolate": "l"}, {"until": "leader", "as": "m"}, {"run": "5s"}]})",
-                                1);
+           1);
   CHECK(has(text, " times more: times out: starts a pre-vote"));
 }
 

@@ -1,4 +1,4 @@
-// The latest generator covers every option, setting and command.
+// The generator covers every option, setting and command.
 #include <map>
 #include <set>
 #include <string>
@@ -20,14 +20,14 @@ TEST_CASE("every option of a world has different values in different worlds") {
                        [&](std::string_view name, auto value) { values[name].insert(value); }};
   const auto add_all = [&](const auto&... group) { (for_each_field(group, add), ...); };
   for (u64 seed = 1; seed <= 3000; ++seed) {
-    const WorldOptions world =
-        swarm_options(seed, kGeneratorVersion, seed % 8 == 0 ? Mode::beyond : Mode::swarm);
+    const WorldOptions world = swarm_options(seed, seed % 8 == 0 ? Mode::beyond : Mode::swarm);
     add_all(world.network, world.disk, world.clock, world.faults, world.workload, world.node);
   }
   for (const BoundRow& row : kBoundRows) CHECK(values.contains(row.field.name));
-  values.erase("lying_sync_ppm");       // No store is durable on such a disk.
-  values.erase("compacts_on_request");  // Only for scripts; not a server setting.
-  values.erase("older_starts");         // It needs a user's type with versions.
+  values.erase("lying_sync_ppm");        // No store is durable on such a disk.
+  values.erase("compacts_on_request");   // Only for scripts; not a server setting.
+  values.erase("older_version_starts");  // It needs a user's type with versions.
+  values.erase("bootstraps");  // Only scripts begin with a cluster that has already formed.
   for (const auto& option : values) {
     CAPTURE(option.first);
     CHECK(option.second.size() > 1);
@@ -42,14 +42,13 @@ TEST_CASE("every setting of a node differs between worlds") {
     // A new setting stops this line from compiling. Randomize it in the generator and add it below.
     const auto [type, cluster, self, voters, joins, bootstrap, clears_suspected_divergence,
                 election_min, election_max, heartbeat, park, scrub, request, segment, batch, cache,
-                leases, drift, bounds, quorum, sticky, joint, always_sends_handshake, version,
-                first_version, compacts, repairs, reserves, copies, log_end, agrees, on_request,
-                expensive] = node_options(world, NodeId{1});
+                leases, drift, bounds, quorum, sticky, joint, version, always_sends_handshake,
+                first_version, compacts, reserves, on_request, expensive] =
+        node_options(world, NodeId{1});
     std::size_t at = 0;
     const auto add = [&](auto... value) { (values[at++].insert(std::to_string(value)), ...); };
     add(election_min.value, election_max.value, heartbeat.value, park.value, scrub.value,
-        request.value, segment, batch, cache, leases, drift, quorum, sticky, joint,
-        always_sends_handshake, first_version, compacts, repairs, reserves, copies, log_end);
+        request.value, segment, batch, cache, leases, drift, quorum, sticky, joint, version);
     mixed += world.node.randomized_settings_ppm != 0 ? 1 : 0;
   }
   for (const auto& setting : values) {

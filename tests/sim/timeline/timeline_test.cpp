@@ -52,12 +52,12 @@ void goes_back_and_forth(const std::string& text, u64 seed) {
 }
 
 TEST_CASE("any event of a random world can be restored") {
-  goes_back_and_forth(R"({"story": "A random world.", "swarm": true})", 3);
-  goes_back_and_forth(R"({"story": "A random world.", "swarm": true})", 8);
+  goes_back_and_forth(R"({"format": 3, "story": "A random world.", "swarm": true})", 3);
+  goes_back_and_forth(R"({"format": 3, "story": "A random world.", "swarm": true})", 8);
 }
 
 TEST_CASE("what a script does manually is restored too") {
-  goes_back_and_forth(R"({
+  goes_back_and_forth(R"({"format": 3,
     "story": "The leader is cut off, a node crashes and starts again, a disk is full for a while.",
     "nodes": 3,
     "workload": {"clients": 2, "operations": 50},
@@ -70,7 +70,8 @@ TEST_CASE("what a script does manually is restored too") {
 }
 
 TEST_CASE("a time selects the last event that is not later") {
-  const auto scenario = scenario::parse(R"({"story": "A random world.", "swarm": true})");
+  const auto scenario =
+      scenario::parse(R"({"format": 3, "story": "A random world.", "swarm": true})");
   REQUIRE(scenario);
   Timeline timeline;
   scenario::run(*scenario, 3, &timeline);
@@ -99,7 +100,7 @@ TEST_CASE("the number of copies of a world is limited, however long the run is")
 
 TEST_CASE("a world summary shows the leader, in-flight messages and waiting clients") {
   const auto scenario = scenario::parse(R"({
-    "story": "A leader, cut off.", "nodes": 3,
+    "format": 3, "story": "A leader, cut off.", "nodes": 3,
     "script": [{"until": "leader", "as": "old"}, {"isolate": "old"},
                {"propose": ["SET", "k", "v"], "to": "old"}, {"run": "100ms"}]})");
   REQUIRE(scenario);

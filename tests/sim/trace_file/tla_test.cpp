@@ -8,7 +8,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "sim/swarm/swarm.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
@@ -19,12 +18,7 @@ namespace {
 using nlohmann::json;
 
 Identity identity() {
-  return {.build = "b",
-          .generator = 2,
-          .scenario = "s",
-          .scenario_text = "",
-          .scenario_hash = 0,
-          .seed = 1};
+  return {.build = "b", .scenario = "s", .scenario_text = "", .scenario_hash = 0, .seed = 1};
 }
 
 std::vector<json> lines_of(const std::string& text) {
@@ -53,6 +47,23 @@ struct TlaOutput {
   }
 };
 
+/// A world with elections and log conflicts. Its members are fixed, as in the specification, and
+/// its segments are so large that the logs stay whole.
+WorldOptions faulty_world(u64 seed) {
+  WorldOptions options;
+  options.seed = seed;
+  options.nodes = seed % 2 == 0 ? 3 : 5;
+  options.node.bootstraps = true;
+  options.node.segment_bytes = 8 << 20;
+  options.network.loss_ppm = 50'000;
+  options.network.delay_mean = milliseconds(10);
+  options.faults.process_crash_every = seconds(4);
+  options.faults.partition_every = seconds(2);
+  options.faults.forced_leader_change_every = seconds(2);
+  options.faults.down_mean = milliseconds(100);
+  return options;
+}
+
 /// Runs the world for `span` and returns the lines that describe it.
 std::string written(World& world, Duration span) {
   std::string text;
@@ -65,7 +76,7 @@ std::string written(World& world, Duration span) {
 
 TEST_CASE("the lines for TLC contain all variables of all servers") {
   for (const u64 seed : {3U, 5U, 8U}) {
-    World world{swarm_options(seed, 9)};
+    World world{faulty_world(seed)};
     const auto lines = lines_of(written(world, seconds(4)));
     CHECK(lines.at(0).at("schema") == kTlaSchema);
     CHECK(lines.at(0).at("Server").size() == world.size());
@@ -95,7 +106,7 @@ TEST_CASE("the lines for TLC contain all variables of all servers") {
 }
 
 TEST_CASE("in the lines for TLC no message is received before it was sent") {
-  World world{swarm_options(5, 10)};
+  World world{faulty_world(5)};
   std::set<std::string> sent;
   u64 heard = 0;
   const auto lines = lines_of(written(world, seconds(4)));
@@ -120,8 +131,8 @@ TEST_CASE("the lines for TLC have refused votes, and every term that was receive
   u64 refused = 0;
   u64 terms = 0;
   // Pre-vote makes a refused vote rare, so this may take more than four worlds.
-  for (u64 seed = 1; seed <= 4 || (seed <= 40 && (refused == 0 || terms == 0)); ++seed) {
-    World world{swarm_options(seed, 10)};
+  for (u64 seed = 1; seed <= 4 || (seed <= 200 && (refused == 0 || terms == 0)); ++seed) {
+    World world{faulty_world(seed)};
     std::set<std::string> requests;  // handled requests
     const auto lines = lines_of(written(world, seconds(8)));
     for (std::size_t at = 1; at < lines.size(); ++at) {

@@ -16,7 +16,7 @@ namespace {
 constexpr VirtualTime kAnHour = VirtualTime{} + seconds(3600);
 
 WorldOptions options_of(u64 seed) {
-  WorldOptions options = swarm_options(seed, kGeneratorVersion, Mode::swarm);
+  WorldOptions options = swarm_options(seed);
   options.seed = seed;
   return options;
 }
@@ -84,9 +84,10 @@ TEST_CASE("a change to a fork is named, and does not affect the original") {
         "n2.clock.wall_offset");
   CHECK(named([](World& fork) {
           ScriptControls{fork}.fail_next(NodeId{1}, DiskActionKind::sync);
-        }) == "n1.disk.fail_next.size");
-  CHECK(named([](World& fork) { fork.limit_operations(1); }) == "clients.left");
-  CHECK(named([](World& fork) { ScriptControls{fork}.disable_auto_restart(); }) == "restarts");
+        }) == "n1.disk.scripted_failures.size");
+  CHECK(named([](World& fork) { fork.limit_operations(1); }) == "clients.operations_left");
+  CHECK(named([](World& fork) { ScriptControls{fork}.disable_auto_restart(); }) ==
+        "auto_restart_enabled");
   CHECK(state::digest_of(world) == before);
 }
 

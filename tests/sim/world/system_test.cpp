@@ -89,7 +89,7 @@ TEST_CASE("a new system is stepped, copied and crashed, and its own checker deci
   CHECK(run_with_options(plain, options, nullptr).violation.value().property == "count_rises");
 
   options.faults.bit_rot_every = seconds(1);
-  CHECK(invalid(options) == "the system under test does not support the fault rot");
+  CHECK(invalid(options) == "the system under test does not support the fault bit_flip");
 }
 
 TEST_CASE("full nodes have an effect for every class of faults") {

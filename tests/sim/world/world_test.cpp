@@ -11,7 +11,6 @@
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
-#include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
 
@@ -311,34 +310,36 @@ TEST_CASE("A node that finds corruption in its log refuses to serve, and the oth
   const NodeId victim{leader.value % 3 + 1};
   run_for(world, seconds(2));
   REQUIRE(ScriptControls{world}.corrupt_entry(victim, LogIndex{3}));
+  ScriptControls{world}.isolate(victim);  // Otherwise its peers would repair it at once.
   ScriptControls{world}.crash(victim, CrashKind::machine, Unsynced::lost, true);
   run_for(world, seconds(5));
   CHECK(full_node(world, victim).phase() == node::Phase::refusing);
   CHECK(answered(world) > 0);
   CHECK_FALSE(world.leader().nobody());
+  ScriptControls{world}.heal_all();
+  run_for(world, seconds(5));
+  CHECK(full_node(world, victim).phase() == node::Phase::running);
 }
 
-TEST_CASE("Each class of faults is on in a quarter to three quarters of generator 9's seeds") {
+TEST_CASE("Each class of faults is on in some seeds, and off in most") {
   std::map<std::string, int> on;
-  int drawn = 0;
-  for (u64 seed = 1; drawn < 200; ++seed) {
-    const WorldOptions options = swarm_options(seed, 9);
+  for (u64 seed = 1; seed <= 1000; ++seed) {
+    const WorldOptions options = swarm_options(seed);
     REQUIRE_FALSE(invalid(options));
     REQUIRE(options.seed == seed);
-    if (may_have_early_focus(seed, options.nodes)) continue;  // Profiles use few fault classes.
-    drawn += 1;
     on["loss"] += options.network.loss_ppm != 0 ? 1 : 0;
     on["flip"] += options.network.flip_ppm != 0 ? 1 : 0;
     on["crash"] += options.faults.process_crash_every != Duration{0} ? 1 : 0;
     on["power"] += options.faults.machine_crash_every != Duration{0} ? 1 : 0;
     on["partition"] += options.faults.partition_every != Duration{0} ? 1 : 0;
     on["sync_error"] += options.disk.sync_error_ppm != 0 ? 1 : 0;
-    on["rot"] += options.faults.bit_rot_every != Duration{0} ? 1 : 0;
+    on["flip_bit"] += options.faults.bit_rot_every != Duration{0} ? 1 : 0;
   }
   for (const auto& [name, count] : on) {
     INFO(name);
-    CHECK(count > 50);
-    CHECK(count < 150);
+    // Stress profiles use few fault classes, and they are about half of the worlds.
+    CHECK(count > 125);
+    CHECK(count < 500);
   }
 }
 
@@ -394,7 +395,7 @@ TEST_CASE("A leader with a full disk steps down when it cannot store new entries
 }
 
 TEST_CASE("Forks of a world are equal if their numbers are, and else differ") {
-  World world{swarm_options(3, kGeneratorVersion, Mode::swarm)};
+  World world{swarm_options(3)};
   run_for(world, milliseconds(500));
   const World untouched = world;
   std::set<std::pair<u64, u64>> ends;

@@ -27,7 +27,6 @@ inline std::string timeless(const std::string& text) {
 inline host::ShardIdentity identity_of(u64 shard, const std::string& build = "1") {
   return host::ShardIdentity{.campaign = "c",
                              .build = build,
-                             .generator = 1,
                              .scenario = "swarm",
                              .mode = "lite",
                              .scenario_hash = 7,

@@ -28,8 +28,27 @@ using snowflk::testing::Scratch;
 using snowflk::testing::snowflk;
 using snowflk::testing::timeless;
 
-const std::string kRun =
-    "sim campaign run --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger --name ";
+/// The flags for 60 worlds, among which some are excused and some are undecided.
+std::string find_partly_checked_worlds() {
+  const Scratch scratch;
+  for (int first = 1; first < 1200; first += 60) {
+    const std::string flags = "--mode beyond --jobs 2 --seeds " + std::to_string(first) + ".." +
+                              std::to_string(first + 59);
+    const std::string summary = snowflk(scratch, "sim swarm --quiet " + flags).out;
+    if (contains(summary, " excused=") && contains(summary, " undecided=")) return flags;
+  }
+  FAIL("no range of seeds has both");
+  return {};
+}
+
+const std::string& partly_checked_worlds() {
+  static const std::string flags = find_partly_checked_worlds();
+  return flags;
+}
+
+std::string campaign_named(const std::string& name) {
+  return "sim campaign run " + partly_checked_worlds() + " --ledger --name " + name;
+}
 
 std::string results_path(const Scratch& scratch, const std::string& name,
                          const std::string& shard = "00000-of-00001") {
@@ -112,10 +131,9 @@ std::string ledger_results(const ShardIdentity& identity, u64 ran,
 
 TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the same seeds") {
   const Scratch scratch;
-  const Ran swarm =
-      snowflk(scratch, "sim swarm --generator 7 --mode beyond --seeds 91..150 --jobs 2 --ledger l");
+  const Ran swarm = snowflk(scratch, "sim swarm " + partly_checked_worlds() + " --ledger l");
   REQUIRE(swarm.exit == 0);
-  const Ran campaign = snowflk(scratch, kRun + "a --twice 50%");
+  const Ran campaign = snowflk(scratch, campaign_named("a") + " --twice 50%");
   REQUIRE(campaign.exit == 0);
   const ShardFile file = parsed(read_whole_file(results_path(scratch, "a")));
   const std::string last = lines_of(swarm.out).back();
@@ -148,8 +166,8 @@ TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the sam
 
 TEST_CASE("coverage of shards that were killed, resumed and merged twice counts each seed once") {
   const Scratch scratch;
-  REQUIRE(snowflk(scratch, kRun + "k --out whole").exit == 0);
-  const std::string line = kRun + "k --shard 0/1";
+  REQUIRE(snowflk(scratch, campaign_named("k") + " --out whole").exit == 0);
+  const std::string line = campaign_named("k") + " --shard 0/1";
   std::istringstream words{line};
   const std::vector<std::string> arguments{std::istream_iterator<std::string>{words}, {}};
   int kills = 0;
@@ -185,7 +203,7 @@ TEST_CASE("coverage of shards that were killed, resumed and merged twice counts 
   }
 
   for (const std::string shard : {"0/2", "1/2"}) {
-    REQUIRE(snowflk(scratch, kRun + "two --shard " + shard).exit == 0);
+    REQUIRE(snowflk(scratch, campaign_named("two") + " --shard " + shard).exit == 0);
   }
   const std::string half = results_path(scratch, "two", "00001-of-00002");
   const auto sums =

@@ -262,7 +262,6 @@ TEST_CASE("options of a campaign that make no sense are refused in one line") {
                                 "--count 0",
                                 "nowhere.json",
                                 "--mode mild",
-                                "--generator 1 --mode lite",
                                 "x.json --mode lite",
                                 "--fail-fast --max-failures 2",
                                 "--count -3",

@@ -19,7 +19,7 @@ std::string counts_of(const Ran& ran) {
 /// This disk says that writes are stored, and a power cut loses them.
 std::string lying_disk(const Scratch& scratch) {
   return scratch.file("lies.json", R"({"story": "One node, whose disk lies.", "nodes": 1,
-    "duration": "1s", "script": [{"lie": 1}, {"run": "500ms"}]})");
+    "duration": "1s", "script": [{"ignore_syncs": 1}, {"run": "500ms"}]})");
 }
 
 /// No second leader is elected unless events are reordered.
@@ -31,7 +31,7 @@ std::string calm(const Scratch& scratch) {
 /// Random worlds, most of which meet this expectation.
 std::string rare(const Scratch& scratch) {
   return scratch.file("rare.json",
-                      R"({"story": "No log is ever cut.", "swarm": true, "generator": 4,
+                      R"({"story": "No log is ever cut.", "swarm": true,
     "duration": "1s", "expect": {"events_max": {"log_truncated": 0}}})");
 }
 
@@ -223,7 +223,8 @@ TEST_CASE("a run says so if its crash point or fork never came") {
 
   // A scenario that expects a failure and fails needs no fork.
   scratch.file("fails.json", R"({"story": "Fails.", "nodes": 3, "verdict": "safety", "script": [
-    {"until": "leader", "as": "first"}, {"lie": "all"}, {"propose": ["SET", "x", "1"], "as": "w"},
+    {"until": "leader", "as": "first"}, {"ignore_syncs": "all"},
+    {"propose": ["SET", "x", "1"], "as": "w"},
     {"until": "answered"}, {"power_cut": "all", "unsynced": "lost"}, {"restart": "all"},
     {"run": "2s"}], "forks": [{"event": 1000000, "seed": 1}]})");
   const Ran fails = snowflk(scratch, "sim run fails.json");

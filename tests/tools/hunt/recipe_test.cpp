@@ -33,8 +33,8 @@ TEST_CASE("a fork from a copied prefix is the run that its corpus line describes
   std::set<u64> digests;
   u64 branch_count = 0;
   for (const char* line :
-       {"w5 g14 e2500 f100.1.0 f600.1.0", "w5 g14 e2500 f100.1.0 f600.2.1",
-        "w5 g14 e2500 f100.1.0 f640.3.0", "w5 g14 e2500 f100.2.0 f640.3.0", "p5 e2500 f600.1.0"}) {
+       {"w5 e2500 f100.1.0 f600.1.0", "w5 e2500 f100.1.0 f600.2.1", "w5 e2500 f100.1.0 f640.3.0",
+        "w5 e2500 f100.2.0 f640.3.0", "p5 e2500 f600.1.0"}) {
     CAPTURE(line);
     Recipe recipe = parse_recipe(line).value();
     const CoverageReport whole = CoverageRunner({}, true).run(recipe, reached);

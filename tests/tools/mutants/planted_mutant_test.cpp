@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tests/tools/command.hpp"
+#include "tests/tools/mutants/failing_seeds.hpp"
 
 namespace snowflk::testing {
 namespace {
@@ -16,12 +16,12 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
   scratch.file("short.json",
-               R"({"story": "Short.", "swarm": true, "generator": 9, "duration": "4s"})");
-  for (const std::string strategy : {"forks --seed 300", "priorities --seed 950"}) {
+               R"({"format": 3, "story": "Short.", "swarm": true, "duration": "4s"})");
+  for (const std::string strategy : {"forks", "priorities"}) {
     CAPTURE(strategy);
-    const Ran found =
-        run_program(scratch, mutant,
-                    "sim explore --" + strategy + " short.json --budget-runs 1000 --save none");
+    const Ran found = run_program(
+        scratch, mutant,
+        "sim explore --" + strategy + " short.json --budget-runs 5000 --jobs 2 --save none");
     CHECK(found.exit == 3);
     CHECK(contains(found.out, "commit_restriction does not hold: "));
     std::smatch command;
@@ -37,14 +37,18 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
 
 TEST_CASE("the story says so if a check fails only in a quiescent probe") {
   const Scratch scratch;
-  scratch.file("late.json", R"({"story": "Late.", "swarm": true, "generator": 9, "duration": "4s",
-      "seed": 878, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
+  const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
+  scratch.file("late.json", R"({"format": 3, "story": "Late.", "swarm": true, "duration": "4s",
+      "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
+  const std::string run = "sim run late.json --failures none --seed ";
   const std::string told = "the run continues on a copy, where a probe ";
-  const Ran broken =
-      run_program(scratch, SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27", "sim run late.json");
-  CHECK(contains(broken.out, "commit_restriction does not hold: "));
-  CHECK(contains(broken.out, told));
-  CHECK_FALSE(contains(snowflk(scratch, "sim run late.json").out, told));
+  // About one failure in ten comes in a probe.
+  const auto is_told = [&](const std::string& seed) {
+    return contains(run_program(scratch, mutant, run + seed).out, told);
+  };
+  const auto seeds =
+      failing_seeds(scratch, mutant, "run late.json", "commit_restriction", 1, is_told);
+  CHECK_FALSE(contains(snowflk(scratch, run + seeds.front()).out, told));
 }
 
 TEST_CASE("Raft-only nodes find a mutant of Raft, and the shrunk failure passes without it") {
@@ -65,8 +69,11 @@ TEST_CASE("Raft-only nodes find a mutant of Raft, and the shrunk failure passes 
 TEST_CASE("sim explain says which classes of faults a failing seed needs, and until when") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
-  CHECK(run_program(scratch, mutant, "sim swarm --generator 7 --seeds 46..46").exit == 3);
-  const Ran told = run_program(scratch, mutant, "sim explain snowflk-swarm-seed46.trace --jobs 2");
+  const std::string seed = failing_seeds(scratch, mutant, "swarm", "commit_restriction", 1).front();
+  const Ran found = run_program(scratch, mutant, "sim swarm --json --seeds " + seed);
+  CHECK(found.exit == 3);
+  const std::string explain = "sim explain snowflk-swarm-seed" + seed + ".trace --jobs 2";
+  const Ran told = run_program(scratch, mutant, explain);
   CHECK(told.exit == 0);
   CHECK(contains(told.out, "commit_restriction does not hold: "));
   CHECK(contains(told.out, "class of faults      without it\n"));
@@ -78,35 +85,34 @@ TEST_CASE("sim explain says which classes of faults a failing seed needs, and un
   REQUIRE(std::regex_search(told.out, counts, counted));
   CHECK(std::stoi(counts[2].str()) > 0);
   CHECK(std::stoi(counts[3].str()) < std::stoi(counts[1].str()));
-  const Ran json =
-      run_program(scratch, mutant, "sim explain snowflk-swarm-seed46.trace --jobs 2 --json");
+  const Ran json = run_program(scratch, mutant, explain + " --json");
   const auto object = nlohmann::json::parse(json.out);
   CHECK(object["property"] == "commit_restriction");
   CHECK(object["classes"].size() == std::stoul(counts[1].str()));
   CHECK(object["enough"].size() == std::stoul(counts[3].str()));
-  // The run fails at 3.7 s.
   CHECK(object["decided_at_ns"] > 0);
-  CHECK(object["decided_at_ns"] < 3'800'000'000);
+  CHECK(object["decided_at_ns"] <= nlohmann::json::parse(found.out)["virtual_ns"]);
 }
 
 TEST_CASE("if an assertion ends a run, every event before it can be shown") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B29";
-  const Ran found = run_program(scratch, mutant, "sim swarm --generator 7 --seeds 3..3");
+  const std::string seed = failing_seeds(scratch, mutant, "swarm", "assertion", 1).front();
+  const std::string trace = "snowflk-swarm-seed" + seed + ".trace";
+  const Ran found = run_program(scratch, mutant, "sim swarm --seeds " + seed);
   CHECK(found.exit == 7);
-  CHECK(contains(found.out, "its trace: ./snowflk-swarm-seed3.trace "));
-  CHECK(contains(found.out, "to shrink it: snowflk sim shrink ./snowflk-swarm-seed3.trace\n"));
-  CHECK(contains(found.out, "verdict=assertion seed=3 property=assertion\n"));
-  const Ran shown = run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at 100ms");
+  CHECK(contains(found.out, "its trace: ./" + trace + " "));
+  CHECK(contains(found.out, "to shrink it: snowflk sim shrink ./" + trace + "\n"));
+  CHECK(contains(found.out, "verdict=assertion seed=" + seed + " property=assertion\n"));
+  const Ran shown = run_program(scratch, mutant, "sim replay " + trace + " --at 100ms");
   CHECK(shown.exit == 0);
   std::smatch last;
   const std::regex end{"the run ends after event (\\d+): assertion failed: "};
   REQUIRE(std::regex_search(shown.err, last, end));
-  CHECK(run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at " + last[1].str())
-            .exit == 0);
-  CHECK(contains(run_program(scratch, mutant, "sim replay snowflk-swarm-seed3.trace --at 99s").err,
+  CHECK(run_program(scratch, mutant, "sim replay " + trace + " --at " + last[1].str()).exit == 0);
+  CHECK(contains(run_program(scratch, mutant, "sim replay " + trace + " --at 99s").err,
                  last[1].str() + " is the last event: the run has none after it"));
-  const Ran twice = run_program(scratch, mutant, "sim bisect snowflk-swarm-seed3.trace");
+  const Ran twice = run_program(scratch, mutant, "sim bisect " + trace);
   CHECK(twice.exit == 0);
   CHECK(contains(twice.out, "an assertion ends both runs: A after event " + last[1].str() +
                                 ", B after event " + last[1].str() + "\n"));
@@ -116,13 +122,14 @@ TEST_CASE("if an assertion ends a run, every event before it can be shown") {
 TEST_CASE("sim explain needs every step of a schedule that sim shrink calls minimal") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B50";
-  CHECK(run_program(scratch, mutant, "sim swarm --generator 9 --seeds 2..2 --failures .").exit ==
-        4);
+  const std::string seed =
+      failing_seeds(scratch, mutant, "swarm", "whole_terms_skipped", 1).front();
+  CHECK(run_program(scratch, mutant, "sim swarm --failures . --seeds " + seed).exit == 4);
   // An output path that is a symbolic link must remain one.
   scratch.file("target.json", "before");
   std::filesystem::create_symlink("target.json", scratch.path("small.json"));
-  const Ran small =
-      run_program(scratch, mutant, "sim shrink snowflk-swarm-seed2.trace --out small.json");
+  const Ran small = run_program(scratch, mutant,
+                                "sim shrink snowflk-swarm-seed" + seed + ".trace --out small.json");
   CHECK(contains(small.out, "minimal=yes"));
   CHECK(std::filesystem::is_symlink(scratch.path("small.json")));
   CHECK(contains(read_whole_file(scratch.path("target.json")), "whole_terms_skipped"));

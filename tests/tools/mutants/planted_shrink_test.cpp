@@ -1,12 +1,11 @@
 // Failures of a mutant of the core shrink to small scenarios, whichever seed found them.
 #include <filesystem>
 #include <string>
-#include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include "tests/support/cases.hpp"
-#include "tests/tools/command.hpp"
+#include "tests/tools/mutants/failing_seeds.hpp"
 
 namespace snowflk::testing {
 namespace {
@@ -14,10 +13,9 @@ namespace {
 TEST_CASE("failures of one mutant shrink to a few steps, whichever seed finds them") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
-  scratch.file("any.json", R"({"story": "Any.", "swarm": true, "generator": 6})");
-  std::vector<std::string> seeds{"99", "155", "166", "286"};
-  seeds.resize(iteration_count(2, 2, 4));
-  for (const std::string& seed : seeds) {
+  scratch.file("any.json", R"({"format": 3, "story": "Any.", "swarm": true})");
+  for (const std::string& seed : failing_seeds(scratch, mutant, "run any.json",
+                                               "commit_restriction", iteration_count(2, 2, 4))) {
     CAPTURE(seed);
     const Ran small = run_program(
         scratch, mutant, "sim shrink any.json --out small.json --jobs 2 --json --seed " + seed);
@@ -33,9 +31,9 @@ TEST_CASE("failures of one mutant shrink to a few steps, whichever seed finds th
 TEST_CASE("a run of four seconds can be recorded as a schedule") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
-  scratch.file("long.json",
-               R"({"story": "Long.", "swarm": true, "generator": 4, "duration": "4s"})");
-  for (const std::string seed : {"215", "195", "346"}) {
+  scratch.file("long.json", R"({"format": 3, "story": "Long.", "swarm": true, "duration": "4s"})");
+  for (const std::string& seed :
+       failing_seeds(scratch, mutant, "run long.json", "commit_restriction", 3)) {
     CAPTURE(seed);
     const Ran small =
         run_program(scratch, mutant, "sim shrink long.json --seed " + seed + " --runs 40");
@@ -46,8 +44,8 @@ TEST_CASE("a run of four seconds can be recorded as a schedule") {
 
 TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
   const Scratch scratch;
-  scratch.file("busy.json", R"({"story": "No schedule has this expectation.", "nodes": 5,
-    "duration": "8s", "workload": {"clients": 4, "operations": 400},
+  scratch.file("busy.json", R"({"format": 3, "story": "No schedule has this expectation.",
+    "nodes": 5, "duration": "8s", "workload": {"clients": 4, "operations": 400},
     "network": {"loss": "5%"}, "faults": {"process_crash_every": "2s", "pause_every": "2s"},
     "node": {"read_ahead_max": 2}, "expect": {"events_max": {"became_leader": 1}}})");
   const Ran small = snowflk(scratch, "sim shrink busy.json --seed 1 --out small.json");
@@ -57,7 +55,8 @@ TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
   const auto file = nlohmann::json::parse(read_whole_file(scratch.path("small.json")));
   CHECK(file["nodes"] == 3);
   CHECK(file["workload"]["clients"] == 1);
-  CHECK_FALSE(file.contains("node"));
+  // Of the node's settings, only the one that shortens the run remains.
+  CHECK(file["node"] == nlohmann::json{{"bootstraps", false}});
   const Ran again = snowflk(scratch, "sim run small.json --failures none");
   CHECK(again.exit == 3);
   CHECK(contains(again.out, "expectation does not hold"));

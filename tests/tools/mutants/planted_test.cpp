@@ -51,7 +51,7 @@ TEST_CASE("an uninitialised read is caught by running twice, and named") {
       planted(scratch, "uninitialised_read", "sim bisect " + kIsolatedLeader + " --seed 3");
   INFO(named.out << named.err);
   CHECK(named.exit == 6);
-  CHECK(contains(named.out, ".node.raft.leader_heard_at"));
+  CHECK(contains(named.out, ".node.raft.last_leader_contact_at"));
   // In that event the node becomes a leader.
   const std::string last = lines_of(named.out).back();
   REQUIRE(last.starts_with("verdict=different event="));
@@ -94,7 +94,7 @@ TEST_CASE("sim bisect --with compares two builds, and names the first effect tha
 
 TEST_CASE("another draw, from a stream of its own or at the end of one, changes no digest") {
   const Scratch scratch;
-  const std::string seeds = "sim swarm --generator 1 --seeds 1..40 --twice 0";
+  const std::string seeds = "sim swarm --seeds 1..40 --twice 0";
   const auto verdicts_of = [](const Ran& ran) {
     std::vector<std::string> verdicts = lines_of(ran.out);
     std::erase_if(verdicts, [](const std::string& line) { return !line.starts_with("verdict="); });

@@ -125,7 +125,7 @@ TEST_CASE("the world is shown at any event or time, forwards and backwards") {
   CHECK(contains(same.out, R"({"event":200,)"));
   const Ran state = snowflk(scratch, "sim replay t --at 200 --state");
   CHECK(contains(state.out, "n2.node.raft.commit_index = "));
-  CHECK(contains(state.out, "lasting_cuts"));  // the released name of a renamed member
+  CHECK(contains(state.out, "permanent_cuts"));
 }
 
 }  // namespace

@@ -1,21 +1,15 @@
-// A scenario with "release": "current" simulates the server that this build ships.
+// A scenario simulates the server that this build ships.
 #include "real/config/config.hpp"
-#include "sim/base/releases.hpp"
-#include "sim/host/base/build_id.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 
 namespace snowflk::sim::scenario {
 
-TEST_CASE("the current release is the version of the project") {
-  CHECK(host::build_id().starts_with(std::string{kCurrentRelease} + '.'));
-}
-
 TEST_CASE("the current release has the server's defaults, apart from sizes") {
   const node::Options server = real::server_options();
   const node::Options simulated =
-      node_options(run_options(scenario_of(R"("release": "current")"), 1), NodeId{1});
+      node_options(run_options(scenario_of(R"("nodes": 3)"), 1), NodeId{1});
   CHECK(simulated.version == server.version);
   CHECK(simulated.election_timeout_min == server.election_timeout_min);
   CHECK(simulated.election_timeout_max == server.election_timeout_max);
@@ -30,11 +24,7 @@ TEST_CASE("the current release has the server's defaults, apart from sizes") {
   CHECK(simulated.joint_changes == server.joint_changes);
   CHECK(simulated.compacts == server.compacts);
   CHECK(simulated.compacts_on_request == server.compacts_on_request);
-  CHECK(simulated.repairs == server.repairs);
   CHECK(simulated.reserves == server.reserves);
-  CHECK(simulated.copies_hints == server.copies_hints);
-  CHECK(simulated.records_log_end == server.records_log_end);
-  CHECK(simulated.agrees_on_time == server.agrees_on_time);
 }
 
 }  // namespace snowflk::sim::scenario

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/base/random.hpp"
 #include "tests/tools/command.hpp"
 
 namespace snowflk::testing {
@@ -147,7 +146,7 @@ TEST_CASE("a trace is replayed event by event, and the first one that differs is
 
 TEST_CASE("explain distinguishes steps that the failure needs from steps that other steps need") {
   const Scratch scratch;
-  scratch.file("s.json", R"({"story": "s", "heal": false, "by_hand": ["timers", "messages"],
+  scratch.file("s.json", R"({"story": "s", "heal": false, "manual": ["timers", "messages"],
     "script": [{"until": "idle"}, {"campaign": 1}, {"deliver": "pre_vote", "link": "1->2"},
                {"note": "n", "expect": {"role": {"1": "leader"}}}]})");
   const Ran ran = snowflk(scratch, "sim explain s.json");
@@ -255,7 +254,7 @@ TEST_CASE("a file that is not a trace is refused in one line") {
       R"({"schema":"snowflk.trace/9"})",
       R"({"schema":7})",
       whole.substr(0, 300),
-      std::string(R"({"schema":"snowflk.trace/1","build":"b","generator":1,"scenario":"s",)") +
+      std::string(R"({"schema":"snowflk.trace/1","build":"b","scenario":"s",)") +
           R"("scenario_hash":"00","seed":1,"scenario_text":"{}"})"};
   for (const std::string& text : wrong) {
     scratch.file("wrong.trace", text);
@@ -479,27 +478,14 @@ TEST_CASE("for each seed, the swarm prints which faults were drawn and how often
   CHECK(one.out.find("injected: ") != std::string::npos);
 }
 
-TEST_CASE("the command that reproduces a swarm's seed has its mode and generator") {
+TEST_CASE("the command that reproduces a swarm's seed has its mode") {
   const Scratch scratch;
   const Ran lite = snowflk(scratch, "sim swarm --mode lite --seeds 3 --json");
   CHECK(contains(lite.out, R"("mode":"lite")"));
-  CHECK(contains(lite.out, R"("repro":"snowflk sim swarm --seeds 3..3 --mode lite --generator )" +
-                               std::to_string(sim::kGeneratorVersion) + '"'));
-  const Ran first = snowflk(scratch, "sim swarm --generator 1 --seeds 3 --json");
-  CHECK(contains(first.out, R"("generator":1)"));
-  CHECK(contains(first.out, R"("repro":"snowflk sim swarm --seeds 3..3 --generator 1")"));
-  const Ran neither = snowflk(scratch, "sim swarm --generator 1 --mode lite --seeds 3");
-  CHECK(neither.exit == 1);
-  CHECK(neither.err == "snowflk: --generator: version 1 has no mode \"lite\"\n");
-  CHECK(snowflk(scratch, "sim swarm --generator 0 --seeds 3").exit == 1);
+  CHECK(contains(lite.out, R"("repro":"snowflk sim swarm --seeds 3..3 --mode lite")"));
+  const Ran plain = snowflk(scratch, "sim swarm --seeds 3 --json");
+  CHECK(contains(plain.out, R"("repro":"snowflk sim swarm --seeds 3..3")"));
   CHECK(snowflk(scratch, "sim swarm --mode mild --seeds 3").exit == 1);
-}
-
-TEST_CASE("a trace of an older generator is replayed with the draws of that generator") {
-  const Scratch scratch;
-  scratch.file("s.json", R"({"story": "s", "swarm": true, "generator": 1})");
-  REQUIRE(snowflk(scratch, "sim run s.json --seed 5 --trace t --json").exit == 0);
-  CHECK(snowflk(scratch, "sim replay t").exit == 0);
 }
 
 TEST_CASE("a replay checks the first line of its trace too") {

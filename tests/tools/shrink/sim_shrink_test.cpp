@@ -51,7 +51,8 @@ TEST_CASE("a false expectation keeps the steps that lead to what it finds") {
 
 TEST_CASE("a script that no schedule can repeat loses its needless steps") {
   const Scratch scratch;
-  scratch.file("s.json", R"({"story": "Disks lie.", "script": [{"until": "leader"}, {"lie": "all"},
+  scratch.file("s.json",
+               R"({"story": "Disks lie.", "script": [{"until": "leader"}, {"ignore_syncs": "all"},
     {"propose": ["SET", "x", "süß"]}, {"until": "answered"},
     {"power_cut": "all", "unsynced": "lost"}, {"restart": "all"}, {"run": "2s"}]})");
   CHECK(contains(snowflk(scratch, "sim shrink s.json --out less.json").out, " events=5 "));

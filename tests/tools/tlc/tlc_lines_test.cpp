@@ -54,7 +54,10 @@ TEST_CASE("a trace becomes a module with one record for each line") {
 TEST_CASE("every line that the simulator writes is read") {
   for (const u64 seed : {3U, 5U, 8U}) {
     std::string text;
-    sim::World world{sim::swarm_options(seed, 10)};  // This generator has no membership changes.
+    sim::WorldOptions options = sim::swarm_options(seed);
+    // The specification has no membership changes.
+    while (members_may_change(options)) options = sim::swarm_options(options.seed + 10);
+    sim::World world{options};
     sim::trace_file::TlaWriter writer{text, {}, world.size()};
     while (const auto record = world.step(sim::VirtualTime{} + seconds(4))) {
       if (record->stepped) writer.observe(world.view(*record), record->cause.value);

@@ -21,7 +21,7 @@ using AddCommand = void(CLI::App& parent, Action& action);
 
 AddCommand add_sim_run, add_sim_swarm, add_sim_hunt, add_sim_campaign, add_sim_replay,
     add_sim_bisect, add_sim_shrink, add_sim_explain, add_sim_check, add_sim_tlc, add_sim_explore,
-    add_sim_gallery, add_sim_list, add_sim_new, add_sim_play;
+    add_sim_gallery, add_sim_list, add_sim_migrate, add_sim_new, add_sim_play;
 AddCommand add_config, add_password, add_certs;
 AddCommand add_serve, add_demo, add_status, add_member, add_merge_files, add_inspect, add_backup,
     add_restore, add_completion, add_version, add_help;

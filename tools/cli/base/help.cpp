@@ -87,6 +87,10 @@ std::string unknown_option_message(const CLI::App& command, std::string_view wor
   }
   const std::string option = fmt::format("--{}", name);
   if (std::ranges::find(known_options, option) != known_options.end()) return {};
+  if (option == "--generator") {
+    return "--generator was removed after release 0.4, and seeds now give other worlds. To keep a "
+           "failure, shrink it with the release that found it";
+  }
   const std::vector<std::string_view> names{known_options.begin(), known_options.end()};
   return fmt::format("{} has no option {}{} (see --help)", command.get_name(), option.substr(0, 42),
                      sim::scenario::hint(option, names));

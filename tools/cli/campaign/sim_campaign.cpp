@@ -75,7 +75,6 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const LoadedSce
   ShardIdentity identity{
       .campaign = arguments.name,
       .build = program_id(loaded.target),
-      .generator = loaded.scenario.generator,
       .scenario = loaded.name,
       .mode = loaded.scenario.swarm ? std::string{name_of(loaded.scenario.mode)} : "scenario",
       .scenario_hash = loaded.scenario.hash,
@@ -138,9 +137,7 @@ void add_run(CLI::App& campaign, Action& action) {
                                        "The scenario file [random worlds]");
   add_swarm_options(*command, bound_arguments.swarm);
   add_scope_options(*command, bound_arguments.scope);
-  for (const char* option : {"--mode", "--generator"}) {
-    command->get_option(option)->excludes(scenario);
-  }
+  command->get_option("--mode")->excludes(scenario);
   auto* seeds = command->add_option("--seeds", bound_arguments.seeds,
                                     "The seeds of all shards together [1..1000000]");
   command->add_option("--count", bound_arguments.count, "The same as --seeds 1..COUNT")

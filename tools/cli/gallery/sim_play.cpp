@@ -33,7 +33,7 @@ OrExit<std::string> preloaded_scenario_text(const Target& target, const PlayArgu
         fail_with("--seed: " + (seed ? "a scenario's seed must be below 2^63" : seed.error()))};
   }
   sim::scenario::Value file = loaded->scenario.file;
-  set_number(file, "seed", *seed);
+  file.set("seed", sim::scenario::integer_value(static_cast<i64>(*seed)));
   return sim::scenario::json_of(file);
 }
 

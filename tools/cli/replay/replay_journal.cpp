@@ -115,8 +115,9 @@ Exit write_page(const Target& target, const ReplayArguments& replay_options,
   }
   const auto loaded = load_scenario_text(
       target, replay_options.file,
-      fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
-                  opened_journal.world.size()));
+      fmt::format(
+          R"({{"format": 3, "story": "What a server did, from its journal.", "nodes": {}}})",
+          opened_journal.world.size()));
   if (!loaded) return loaded.error();
   if (const std::error_code error = make_output_private(replay_options.page)) {
     return fail_with(

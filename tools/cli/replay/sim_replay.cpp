@@ -89,17 +89,30 @@ std::optional<std::string> header_mismatch(const LoadedScenario& loaded,
       line.substr(from), std::string_view{expected}.substr(from), from);
 }
 
+/// A trace spells out a generated world, which moves the scenario's steps to other lines.
+std::string without_line_number(std::string sentence) {
+  const std::size_t begin = sentence.find(" (line ");
+  if (begin != std::string::npos) sentence.erase(begin, sentence.find(')', begin) - begin);
+  return sentence;
+}
+
 /// Whether the run ended as recorded. Another build may describe a failure in other words.
 bool has_same_outcome(const Target& target, const RunIdentity& identity, TraceFooter recorded,
                       const CompletedRun& run) {
   const TraceFooter trace_footer = trace_footer_of(run);
-  if (identity.build != program_id(target)) recorded.sentence = trace_footer.sentence;
+  if (identity.build != program_id(target) ||
+      without_line_number(recorded.sentence) == without_line_number(trace_footer.sentence)) {
+    recorded.sentence = trace_footer.sentence;
+  }
   return recorded == trace_footer;
 }
 
 /// Prints that a replay differs from its recording.
-Exit diverged(const Target& target, const std::string& file, const RunIdentity& identity,
-              const std::string& mismatch) {
+Exit diverged(const LoadedScenario& loaded, const std::string& file, const RunIdentity& identity,
+              std::string mismatch) {
+  const Target& target = loaded.target;
+  // A trace that does not spell out its world diverges for that reason alone.
+  if (loaded.scenario.swarm) mismatch = text_member(loaded.scenario.file, "inconclusive");
   const std::string note = build_mismatch_note(target, identity);
   std::string text = fmt::format("{}\n{}", mismatch, target.system().replay_caveat());
   if (!note.empty()) {
@@ -121,7 +134,7 @@ Exit diverged(const Target& target, const std::string& file, const RunIdentity& 
 Exit report_replay(const std::string& file, const LoadedScenario& loaded,
                    const RunIdentity& identity, const CompletedRun& run,
                    const std::string& difference, bool json) {
-  if (!difference.empty()) return diverged(loaded.target, file, identity, difference);
+  if (!difference.empty()) return diverged(loaded, file, identity, difference);
   if (const auto note = build_mismatch_note(loaded.target, identity); !note.empty()) {
     print_error(note);
   }
@@ -195,7 +208,7 @@ Exit replay(const Target& target, const std::string& file, bool json) {
     if (identity->build == program_id(target)) {
       return fail_with(fmt::format("{}: {}", file, *mismatch));
     }
-    return diverged(target, file, *identity, *mismatch);
+    return diverged(*loaded, file, *identity, *mismatch);
   }
   TraceComparer comparer{rest};
   const CompletedRun run = run_with_crash_guard(*loaded, identity->seed, &comparer);

@@ -73,9 +73,6 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
   command.add_option("--mode", arguments.mode, help + " [swarm]")
       ->check(
           CLI::IsMember(std::vector<std::string>(sim::kModeNames.begin(), sim::kModeNames.end())));
-  command
-      .add_option("--generator", arguments.generator, "The version of the world generator [newest]")
-      ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
 OrExit<LoadedScenario> swarm_scenario_from_options(const Target& target,
@@ -88,11 +85,7 @@ OrExit<LoadedScenario> swarm_scenario_from_options(const Target& target,
   if (!sim::system_of(target.user_code, mode).can_replicate(*target.service)) {
     return usage_error("--mode: Raft-only nodes cannot replicate {}", target.name());
   }
-  if (sim::generator_supports(arguments.generator, mode)) {
-    return swarm_scenario(target, mode, arguments.generator);
-  }
-  return usage_error("--generator: version {} has no mode \"{}\"", arguments.generator,
-                     name_of(mode));
+  return swarm_scenario(target, mode);
 }
 
 OrExit<u32> parse_rerun_ppm(const std::string& text) {

@@ -37,7 +37,6 @@ CLI::Option* add_time_scale_option(CLI::App& command, sim::Scope& scope);
 /// Which random worlds to run.
 struct SwarmArguments {
   std::string mode = std::string{name_of(sim::Mode::swarm)};
-  u32 generator = sim::kGeneratorVersion;
 };
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
 /// Builds the swarm scenario, or prints a usage error.

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
-#include "sim/base/releases.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/current_run.hpp"
@@ -16,7 +15,6 @@
 #include "sim/host/run/failure_steps.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/host/run/scope.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/story/story.hpp"
 #include "snowflk/protocol.hpp"
@@ -34,7 +32,6 @@ struct SimRunArguments : SeedsArguments {
   std::string scenario;
   std::string seed;                               // empty: not given
   std::map<std::string_view, std::string> files;  // output paths, keyed by option name
-  u32 generator = 0;                              // 0: not given
   bool legend = false;
 };
 
@@ -140,11 +137,8 @@ sim::story::Style style_of(const LoadedScenario& loaded, u64 seed, bool is_verbo
 
 void print_title(const LoadedScenario& loaded, u64 seed, Output& out) {
   const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, seed);
-  out.write(fmt::format("scenario={} hash={:016x} seed={} build={} generator={}", loaded.name,
-                        loaded.scenario.hash, seed, build_id(), loaded.scenario.generator));
-  out.line(options.system->program(options.user_code)
-               ? ""
-               : fmt::format(" release={}", release_of(options.node)));
+  out.line(fmt::format("scenario={} hash={:016x} seed={} build={}", loaded.name,
+                       loaded.scenario.hash, seed, build_id()));
   out.write(sim::story::wrap_to_columns(loaded.scenario.story));
   if (loaded.scenario.swarm) {
     out.write(sim::story::wrap_to_columns("generated: " +
@@ -243,15 +237,10 @@ std::string validate_output_files(const SimRunArguments& arguments) {
 }
 
 Exit run(const Target& target, const SimRunArguments& arguments) {
-  const auto loaded =
-      with_scope(with_generator(load_scenario(target, arguments.scenario), arguments.generator),
-                 arguments.scope);
+  const auto loaded = with_scope(load_scenario(target, arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   if (const std::string error_message = validate_output_files(arguments); !error_message.empty()) {
     return fail_with(error_message);
-  }
-  if (const auto note = sim::scenario::find_feature_needing_newer_release(loaded->scenario)) {
-    warn(sim::scenario::describe(loaded->name, *note));
   }
   if (arguments.seeds.empty()) {
     const auto seed = seed_option(arguments.seed, loaded->scenario.seed);
@@ -278,10 +267,6 @@ void add_sim_run(CLI::App& sim, Action& action) {
     command->add_option(name, arguments->files[name], help);
   }
   command->get_option("--chain")->excludes("--trace");
-  command
-      ->add_option("--generator", arguments->generator,
-                   "The generator version for a scenario with \"swarm\" [newest]")
-      ->check(CLI::Range(1U, sim::kGeneratorVersion));
   command->add_flag("--legend", arguments->legend,
                     "Print an explanation of the event log's columns first");
   add_seeds_options(*command, *arguments);

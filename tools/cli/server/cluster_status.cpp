@@ -25,12 +25,8 @@ bool contains_node_id(const std::vector<NodeId>& ids, NodeId id) {
   return std::ranges::find(ids, id) != ids.end();
 }
 
-/// A leader that runs an old release sends no status report, so fall back on its followers' view.
 NodeId leader_of(const ClusterView& view) {
-  if (const StatusReport* leader = view.leader()) return leader->id("id");
-  const NodeId reported_leader = view.most_up_to_date().id("leader");
-  const u64 minor = view.of(reported_leader).number("minor");
-  return minor != 0 && minor < wire::Report::kMinProtocolVersion ? reported_leader : NodeId{};
+  return view.leader() != nullptr ? view.leader()->id("id") : NodeId{};
 }
 
 std::string_view membership_of(const ClusterView& view, NodeId id) {

@@ -131,7 +131,7 @@ Exit replace_member_with_client(AdminClient& client, Duration timeout,
   const std::string directory{real::info_fields(*info).text("raft_refused_" + member)};
   const auto view = client.fetch_view();
   const bool supports_waiting_for_member =
-      view && view->most_up_to_date().number("uses") >= raft::kWholeRaftSince;
+      view && view->most_up_to_date().number("uses") >= machine::kNodeCommandsMinVersion;
   if (directory.empty()) {
     return fail_with(
         fmt::format("the node at {} has seen no new disk of member {}, so there is nothing to "

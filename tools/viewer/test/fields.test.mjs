@@ -35,7 +35,7 @@ const storyOf = async (page, selector) =>
 
 const scripted = (more, ...script) =>
   scenario({
-    form: 2,
+    format: 3,
     story: 'A story.',
     heal: false,
     ...more,
@@ -83,7 +83,7 @@ test('a key, its expiry, a lease and a transfer show while they last', { skip },
   const page = await pageOf(
     t,
     scripted(
-      { node: { leases: true } },
+      { node: { leases: true, bootstraps: false } },
       { propose: ['SET', 'x', 'a', 'PX', 300] },
       { run: '500ms' },
       { pause: 2 },
@@ -117,7 +117,7 @@ test('the old and the new voters are named', { skip }, async (t) => {
   const page = await pageOf(
     t,
     scripted(
-      { nodes: 4, node: { founders: 3 } },
+      { nodes: 4, node: { initial_members: 3 } },
       { run: '200ms' },
       { change: 'add 4' },
       { run: '2s' },
@@ -187,7 +187,7 @@ test(
 test("a store's lanes have arrowheads, message names and lost messages", { skip }, async (t) => {
   snowflk('sim', 'new', '--kind', 'store', '--solved', 'python', 'lanes');
   const script = [{ cut: '1<->3' }, { propose: ['SET', 'x', 1], to: 1 }, { run: '20ms' }];
-  const file = scenario({ form: 2, story: 'A write.', heal: false, script });
+  const file = scenario({ format: 3, story: 'A write.', heal: false, script });
   const page = await pageOf(t, file, '--node', 'python3 lanes/paxos.py');
   await page.keyboard.press('L');
   const { texts, heads, arrows } = await page.evaluate(() => {

@@ -253,7 +253,7 @@ test('a failed probe is a marked continuation of the story and the page', { skip
     story: 'Syncs do nothing.',
     duration: '3s',
     workload: { clients: 1, operations: 10 },
-    script: [{ until: 'leader' }, { lie: 'all' }],
+    script: [{ until: 'leader' }, { ignore_syncs: 'all' }],
   });
   const story = snowflk('sim', 'run', file, '--seed', '1', '--page', 'probe.html');
   assert.match(story, /continues on a copy.*n2 +down +loses power.*n2 +refusing/s);

@@ -210,7 +210,7 @@ test(
       script: [
         { until: 'leader' },
         { run: '100ms' },
-        { lie: 'all' },
+        { ignore_syncs: 'all' },
         { propose: ['SET', 'x', '1'], as: 'w' },
         { until: { reply: { w: 'OK' } } },
         { power_cut: 'all', unsynced: 'lost' },

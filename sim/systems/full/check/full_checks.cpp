@@ -148,6 +148,7 @@ void FullChecks::check_step(const World& world, const StepView& view) {
   if (!view.events.empty()) check_events(view);
   if (!view.events.empty() || !view.reads.empty()) {
     record_finding(check_alarms(world, damage_, view));
+    record_finding(check_failed_read_is_explained(world, view));
   }
   record_finding(refinement_.observe(view));
 }
@@ -174,7 +175,7 @@ void FullChecks::run_costly_checks(const World& world, const StepRecord& record,
   record_finding(no_false_removal_.observe(world, record.node, checked()));
   if (world.options().node.leases) record_finding(leases_.observe(world, record.node, checked()));
   if (!view.events.empty()) reference_model_checker_.observe(world, view);
-  if (host.node->options().records_log_end) record_finding(log_end_recorded_.observe(host, view));
+  record_finding(log_end_recorded_.observe(host, view));
   check_causes(world, record, view);
   if (record.stopped) record_finding(check_halt_justified(host, record));
   if (record.stopped || violation()) return;
@@ -337,7 +338,6 @@ void FullChecks::check_replies(const World& world, const SessionlessRun& session
 }
 
 bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
-  if (divergence_is_unrepairable(world)) return true;
   const auto has_lied = [](const Host& host) { return host.disk.counters().ignored_syncs != 0; };
   if (std::ranges::any_of(world.supervisor().hosts(), has_lied)) return true;
   if (found && clock_faults_explain(world, *found)) return true;
@@ -349,7 +349,7 @@ bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) c
     return member_host.permanent_fault != PermanentFault::none ||
            !member_host.disk.damages().empty();
   };
-  return world.options().node.introductions &&
+  return world.options().node.bootstraps &&
          !std::ranges::all_of(initial_hosts, &Host::has_started) &&
          std::ranges::any_of(initial_hosts, is_faulty);
 }

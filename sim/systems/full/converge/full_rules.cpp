@@ -25,8 +25,7 @@ bool is_unaware_of_removal(const World& world, NodeId node) {
   const node::Node& former_member = full_node(world, node);
   return former_member.phase() == node::Phase::running &&
          !former_member.directories().is_removed() &&
-         former_member.options().always_sends_handshake &&
-         former_member.options().version >= raft::kWholeRaftSince;
+         former_member.options().always_sends_handshake;
 }
 
 /// A directory that is found corrupt before it is admitted gets no data from its peers.
@@ -158,7 +157,6 @@ class FullConvergenceRules final : public ConvergenceRules {
   }
 
   [[nodiscard]] u64 repair_count(const World& world) const override {
-    if (!world.options().node.repairs) return 0;
     u64 sum = 0;
     for (const NodeId node : world.nodes()) sum += full_node(world, node).incarnation().value;
     return sum;

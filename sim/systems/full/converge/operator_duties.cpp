@@ -23,7 +23,7 @@ bool starts_with_new_directory(const World& world, NodeId node) {
 
 bool upgrade_outdated_members(RunState& run) {
   if (!run.world.healing().may_have_outdated_members()) return true;
-  i64 target_version = -kVersionOffsetMax;
+  u16 target_version = 0;
   for (const NodeId id : run.world.nodes()) {
     target_version = std::max(target_version, run.world.host(id).newest_version);
   }

@@ -11,9 +11,7 @@ namespace snowflk::sim {
 Finding check_version_switch(const World& world) {
   const u32 newest_version_number = world.options().type->newest_version();
   const NodeId leader = world.leader();
-  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kMinProtocolVersion) {
-    return {};
-  }
+  if (leader.nobody()) return {};
   const u32 active_version = full_node(world, leader).replica().machine().type_version();
   if (active_version == newest_version_number) return {};
   std::string message = fmt::format(

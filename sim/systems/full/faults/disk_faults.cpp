@@ -84,9 +84,7 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
                  ? node_host.disk.make_last_page_stale()
                  : std::nullopt;
     }
-    const NodeSettings& node = world.options().node;
-    if (kKind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
-        prng.chance({1, 2})) {
+    if (kKind == SectorFaultKind::stale_read && prng.chance({1, 2})) {
       return make_snapshot_page_stale(node_host, prng);
     }
     const bool returns_wrong_bytes = kKind != SectorFaultKind::bad_sector;

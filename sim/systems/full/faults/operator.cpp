@@ -126,16 +126,7 @@ void Operator::issue_random_command(NodeId member) {
                                                             : prng.below(world_.size() + 2));
   };
   draw_command_from_syntax(prng, 3, argument_for, words, CommandSet::admin);
-  if (words.front() == "raft.giveup") {
-    // After RAFT.GIVEUP, the simulator restarts outdated members on the newer version, even in
-    // mid-boot. That is unsafe for versions without directory ids: if their first boot is
-    // interrupted, the newer version mistakes the directory for a new one.
-    const auto lacks_directory_ids = [](const Host& node_host) {
-      return !supports_directory_ids(node_host.node->options());
-    };
-    if (std::ranges::any_of(world_.supervisor().hosts(), lacks_directory_ids)) return;
-    world_.healing().record_outdated_members();
-  }
+  if (words.front() == "raft.giveup") world_.healing().record_outdated_members();
   const NodeId recipient{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};
   ScriptControls{world_}.propose(recipient, call, kOperatorTimeout);

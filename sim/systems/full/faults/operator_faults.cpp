@@ -11,50 +11,29 @@ namespace snowflk::sim {
 namespace {
 
 /// Returns true if the upgrade procedure allows starting the node on `version`:
-/// - A downgrade is allowed only while some node has never run the newer version and the cluster
+/// - A downgrade is allowed only while some node has never run the current version and the cluster
 ///   has not abandoned that node, since the cluster cannot be using the version yet.
-/// - The last node is upgraded only when all others run the newer version.
-/// - Incompatible versions may coexist only if `upgrade_ahead_max` is above 1.
-bool may_start_on_version(const World& world, const Host& node_host, i64 version) {
-  if (world.healing().may_have_outdated_members() && version < node_host.newest_version) {
-    return false;
+/// - The last node is upgraded only when all others run the current version.
+bool may_start_on_version(const World& world, const Host& node_host, u16 version) {
+  bool all_others_ever_ran = true;
+  bool all_others_run = true;
+  for (const Host& other : world.supervisor().hosts()) {
+    if (other.id == node_host.id) continue;
+    all_others_ever_ran = all_others_ever_ran && other.newest_version == wire::kProtocolVersion;
+    all_others_run = all_others_run && other.next_version == wire::kProtocolVersion;
   }
-  const bool all_compatible =
-      std::ranges::all_of(world.supervisor().hosts(), [&](const Host& other) {
-        return other.id == node_host.id || versions_compatible(version, other.next_version);
-      });
-  if (!all_compatible && world.faults().options().upgrade_ahead_max == 1) return false;
-  for (i64 newer_version = 1; newer_version <= kVersionOffsetMax; ++newer_version) {
-    bool all_others_ever_ran = true;
-    bool all_others_run = true;
-    for (const Host& other : world.supervisor().hosts()) {
-      if (other.id == node_host.id) continue;
-      all_others_ever_ran = all_others_ever_ran && other.newest_version >= newer_version;
-      all_others_run = all_others_run && other.next_version >= newer_version;
-    }
-    const bool node_ever_ran = node_host.newest_version >= newer_version;
-    if (version < newer_version ? all_others_ever_ran && node_ever_ran
-                                : all_others_ever_ran && !all_others_run && !node_ever_ran) {
-      return false;
-    }
+  if (version < wire::kProtocolVersion) {
+    return !all_others_ever_ran && !world.healing().may_have_outdated_members();
   }
-  return true;
+  return node_host.newest_version == version || !all_others_ever_ran || all_others_run;
 }
 
-// One node of a rolling upgrade or downgrade: it restarts with another version.
+// One node of a rolling upgrade or downgrade: it restarts with the other version.
 bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
   Host& node_host = target_host_of(world, fault, record);
   if (!node_host.running) return false;
-  // Old versions store no directory ids. If their first boot is interrupted, a newer version would
-  // mistake the directory for a new one.
-  if (!has_directory_ids(node_host.node->options().version) &&
-      node_host.node->phase() != node::Phase::running) {
-    return false;
-  }
-  const i64 version_count = i64{world.faults().options().upgrade_ahead_max} + 1;
-  // A scenario may have set a version outside this range. Then any version in it is a change.
-  const bool is_in_range = node_host.version >= 0 && node_host.version < version_count;
-  const i64 version = is_in_range ? (node_host.version + fault.nth) % version_count : fault.nth - 1;
+  const u16 version = node_host.version == wire::kProtocolVersion ? wire::kPreviousProtocolVersion
+                                                                  : wire::kProtocolVersion;
   if (!may_start_on_version(world, node_host, version)) return false;
   // With membership changes, a subset of the nodes may form the cluster and adopt a version.
   if (members_may_change(world.options())) {
@@ -106,10 +85,8 @@ bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   static_cast<void>(node_host.disk.wipe());
   node_host.wiped = true;
   node_host.lost_state_before_rejoin = true;
-  const bool bootstraps_by_mistake = chance_ppm(world.faults().target_stream(fault.kind),
-                                                world.faults().options().wrong_bootstrap_ppm);
-  node_host.starts_with_bootstrap =
-      bootstraps_by_mistake && supports_directory_ids(node_host.node->options());
+  node_host.starts_with_bootstrap = chance_ppm(world.faults().target_stream(fault.kind),
+                                               world.faults().options().wrong_bootstrap_ppm);
   if (node_host.starts_with_bootstrap) schedule_member_replace(world, fault);
   if (was_running) world.supervisor().schedule_restart(node_host, world.lifecycle_context());
   record.what = NodeWiped{};

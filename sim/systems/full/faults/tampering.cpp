@@ -31,9 +31,7 @@ void roll_back(Host& node_host) {
 
 bool can_compare_state_with_leader(const World& world, const Host& node_host) {
   const NodeId leader = world.leader();
-  if (leader.nobody() || leader == node_host.id) return false;
-  return supports_consistency_checks(node_host.node->options()) &&
-         supports_consistency_checks(full_node(world, leader).options());
+  return !leader.nobody() && leader != node_host.id;
 }
 
 bool would_detect_rollback(const World& world, const Host& node_host) {
@@ -83,15 +81,6 @@ bool diverge(Host& node_host) {
 
 bool any_node_has_diverged(const World& world) {
   return std::ranges::any_of(world.supervisor().hosts(), &Host::diverged);
-}
-
-bool divergence_is_unrepairable(const World& world) {
-  return std::ranges::any_of(world.nodes(), [&](NodeId id) {
-    if (!world.host(id).diverged) return false;
-    const node::Options options_after_healing = node_options(world.options(), id);
-    return !supports_consistency_checks(options_after_healing) || !options_after_healing.repairs ||
-           !options_after_healing.compacts;
-  });
 }
 
 }  // namespace snowflk::sim

@@ -38,7 +38,5 @@ CanaryKeyState canary_key_state(const Host& node_host);
 bool diverge(Host& node_host);
 /// Returns true if diverge() has changed any node. Snapshots may have spread the change.
 bool any_node_has_diverged(const World& world);
-/// Returns true if diverge() has changed a node that is not configured to detect and repair that.
-bool divergence_is_unrepairable(const World& world);
 
 }  // namespace snowflk::sim

@@ -56,11 +56,7 @@ node::Options options_for_next_boot(Host& node_host, const LifecycleContext& wor
   // After a membership change, the operator starts a wiped node in join mode.
   if (node_host.wiped && world.membership.index() != LogIndex{}) options.joins = true;
   options.clears_suspected_divergence = std::exchange(node_host.starts_with_trust_state, false);
-  options.version = protocol_version_at(world.options.node.minor, node_host.next_version);
-  if (options.version < raft::kWholeRaftSince) options.joins = false;
-  if (!has_directory_ids(options.version)) {
-    options.repairs = options.reserves = options.records_log_end = false;
-  }
+  options.version = node_host.next_version;
   if (node_host.has_stored_member_list() && world.faults.draw_wrong_member_list(node_host.id)) {
     node_host.has_wrong_member_list = node_host.auto_restart = true;
   }
@@ -122,21 +118,11 @@ bool has_damaged_directory_ids(const Disk& disk) {
 std::vector<std::byte> read_or_assign_directory_ids(const Host& node_host, const Disk& disk,
                                                     const WorldOptions& world) {
   std::vector<std::byte> ids = stored_directory_ids(disk);
-  if (bitcask::decode_directory_ids(ids) || node_host.wiped || world.node.introductions) return ids;
+  if (bitcask::decode_directory_ids(ids) || node_host.wiped || world.node.bootstraps) return ids;
   if (node_host.id.value > initial_member_count(world)) return ids;
-  const std::size_t member_index = node_host.id.value - 1;
-  const i64 version = member_index < world.versions.size() ? world.versions[member_index] : 0;
-  if (!has_directory_ids(protocol_version_at(world.node.minor, version))) return ids;
   const node::Options& options = node_host.node->options();
-  bitcask::DirectoryIds preassigned_ids =
+  const bitcask::DirectoryIds preassigned_ids =
       bitcask::bootstrapped_ids({.cluster = options.cluster, .node = node_host.id}, options.voters);
-  if (!has_directory_ids(protocol_version_at(world.node.minor, first_version(world)))) {
-    // An older version created the cluster, so each node has yet to learn its peers' ids.
-    preassigned_ids.early = true;
-    for (std::size_t other = 0; other < preassigned_ids.ids.size(); ++other) {
-      if (other != member_index) preassigned_ids.ids[other] = 0;
-    }
-  }
   ids.resize(bitcask::kIdsFileBytes);
   bitcask::encode_directory_ids(preassigned_ids, ids);
   return ids;

@@ -46,12 +46,10 @@ void FullNode::complete_view(StepView& view) const {
                                  keydir.tables() / bounds.tables_per_step_max);
 }
 
-bool FullNode::accepts_frame(NodeId from, Bytes frame) const {
-  // Since protocol version 5, a peer must send its directory id before any other frame.
-  const u16 minor = std::min(wire::frame_protocol_version(frame).value_or(0), options().version);
-  const bool requires_directory_handshake =
-      options().always_sends_handshake && minor >= wire::Directories::kMinProtocolVersion;
-  if (requires_directory_handshake && node_.directories().announced_id_of(from) == 0) return false;
+bool FullNode::accepts_frame(NodeId from) const {
+  // A peer must send its directory id before any other frame.
+  if (options().always_sends_handshake && node_.directories().announced_id_of(from) == 0)
+    return false;
   return !ignores(from);
 }
 

@@ -43,7 +43,7 @@ class FullNode final : public SimNode {
   [[nodiscard]] const AnyMachine* user_state_machine() const override {
     return node_.replica().machine().typed();
   }
-  [[nodiscard]] bool accepts_frame(NodeId from, Bytes frame) const override;
+  [[nodiscard]] bool accepts_frame(NodeId from) const override;
   [[nodiscard]] bool yields_between_tasks() const override { return true; }
 
   // Defined in description.cpp.

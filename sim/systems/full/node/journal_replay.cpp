@@ -46,14 +46,6 @@ WorldOptions world_options_for(const node::Options& node, u32 hosts) {
   options.node.segment_bytes = node.segment_bytes;
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
-  options.node.minor =
-      std::clamp<u32>(node.version, kOldestProtocolVersion, wire::kProtocolVersion);
-  options.node.compacts = node.compacts;
-  options.node.repairs = node.repairs;
-  options.node.reserves = node.reserves;
-  options.node.copies_hints = node.copies_hints;
-  options.node.records_log_end = node.records_log_end;
-  options.node.agrees_on_time = node.agrees_on_time;
   options.node.scrub_interval = node.scrub_interval;
   return options;
 }
@@ -215,7 +207,7 @@ bool JournalReplay::operator()(World& world, const ScheduledEvent& scheduled_eve
     record.bytes = frame->frame;
     std::get<FrameDelivered>(record.what).sender_accepted =
         node_host.node->phase() == node::Phase::running &&
-        node_host.node->accepts_frame(frame->from, frame->frame);
+        node_host.node->accepts_frame(frame->from);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
     if (read->bytes) record.bytes_returned = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {

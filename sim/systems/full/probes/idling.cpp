@@ -17,8 +17,7 @@ constexpr i64 kIdleHeartbeats = 20;
 /// is enabled.
 u64 disk_operation_count(const QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
-  const bool is_scrubbing =
-      probe.options().repairs && probe.options().scrub_interval != Duration{0};
+  const bool is_scrubbing = probe.options().scrub_interval != Duration{0};
   const u64 reads = probe.disk(node).reads - full_node(world, node).comparison().hash().reads();
   return probe.disk(node).writes + probe.disk(node).syncs + (is_scrubbing ? 0 : reads);
 }

@@ -140,7 +140,7 @@ void check_disk_usage(QuiescentProbe& probe, NodeId id) {
   probe.expect(found == listed_count,
                fmt::format("n{} has {} merged files and hint files, but its manifest lists {}",
                            id.value, found, listed_count));
-  if (probe.options().copies_hints && !node.is_full()) check_hint_copies(probe, id, files);
+  if (!node.is_full()) check_hint_copies(probe, id, files);
   check_space_amplification(probe, id);
 }
 

@@ -9,7 +9,6 @@
 
 #include "core/bitcask/compaction/merge_choice.hpp"
 #include "core/node/membership/versions.hpp"
-#include "sim/base/pinned_bounds.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
@@ -196,14 +195,12 @@ Finding check_low_disk_space(const ProbeWorld& probe) {
   probe.checked().note("little_room");
   if (Finding finding = FullDiskProbe{probe, 1}.check_merge()) return finding;
   if (Finding finding = FullDiskProbe{probe, 0}.check_deletions()) return finding;
-  const node::Node& leader = full_node(world, world.leader());
   const bool follower_may_drop_data =
       world.members().can_spare(world.membership().after(world.leader())) &&
-      world.member_ids().size() >= 3 && world.options().node.repairs &&
-      leader.versions().in_use(leader.applied_index()) >= wire::kMinVersionOf<wire::FollowerBehind>;
+      world.member_ids().size() >= 3;
   // The probe does not wait for its writes, so a low limit on uncommitted bytes would reject most.
   const bool accepts_all_writes =
-      world.options().node.uncommitted_bytes_max == kDefaultNodeLimits.uncommitted_bytes_max;
+      world.options().node.uncommitted_bytes_max == kProductionBounds.uncommitted_bytes_max;
   return follower_may_drop_data && accepts_all_writes
              ? FullDiskProbe{probe, kUnlimitedSpaceInHalfReserves}.check_follower_catches_up()
              : std::nullopt;

@@ -56,8 +56,8 @@ Size memory_limit_for(std::string_view path, const Size& actual, const World& wo
   } else if (path.contains("records.cache")) {
     size.numbers += cache_bytes;
     size.buffers += cache_bytes;
-  } else if (path.contains("records.keydir") || path.contains("records.changes") ||
-             path.contains("records.frozen") || path.contains("deadlines")) {
+  } else if (path.contains("records.keydir") || path.contains("records.change") ||
+             path.contains("records.frozen") || path.contains("expir")) {
     const u64 keys = workload.keys + operations;
     size.numbers += kAllowancePerKey * keys;
     size.buffers += kAllowancePerKey * keys + kKeyTableBaseAllowance;
@@ -73,7 +73,7 @@ Size memory_limit_for(std::string_view path, const Size& actual, const World& wo
   } else if (path.starts_with("requests.")) {
     size.numbers += kAllowancePerQueuedItem * operations;
     size.buffers += slots * kAllowancePerRequestBuffer;
-  } else if (path.contains("records.pending") || path.starts_with("applier.ahead")) {
+  } else if (path.contains("records.pending") || path.starts_with("applier.read_ahead")) {
     size.numbers += kAllowancePerQueuedItem * operations;
     size.buffers += slots * kAllowancePerQueuedItem;
   }

@@ -57,7 +57,7 @@ void drain_requests(QuiescentProbe& probe) {
                  fmt::format("n{} accepts no write", node.value));
   }
   // Wait until every request has been answered or rejected and the last batch has a sync marker.
-  const i64 repair_timeouts = probe.options().repairs ? limits::kRepairWaitElectionTimeouts + 1 : 0;
+  const i64 repair_timeouts = limits::kRepairWaitElectionTimeouts + 1;
   probe.run_for(std::max({probe.options().request_timeout, probe.options().park_timeout,
                           probe.options().election_timeout_max * repair_timeouts}));
 }
@@ -123,7 +123,7 @@ Finding probe_quiescent_cluster(const World& world, Checks& checks, ProbeTrace* 
   if (probe.resource_bounds_apply()) probe.record_finding(check_restart(probe));
   if (probe.resource_bounds_apply()) probe.record_finding(check_repair_in_place(probe));
   probe.begin_stage("checks that disk space is reclaimed");
-  if (probe.options().compacts) check_space_reclaimed(probe);
+  check_space_reclaimed(probe);
   if (probe.found_damage()) skip_quiescent_probes(SkipReason::damaged_disk, probe.checked());
   return probe.finding() ? probe.finding() : probe.violation();
 }

@@ -105,7 +105,7 @@ Finding check_repair_in_place(const ProbeWorld& probe) {
   const World& world = probe.world();
   const bool all_are_healthy = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     const node::Node& node = full_node(world, id);
-    return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
+    return !node.is_full() && world.host(id).disk.damages().empty();
   });
   if (!all_are_healthy) return probe.checked().skip("repair_in_place", SkipReason::damaged_disk);
   if (any_node_has_diverged(world)) {

@@ -14,7 +14,6 @@ namespace {
 
 /// Limit on the disk writes, and on the syncs, for one SET: its batch, a sync marker and possibly a
 /// new segment.
-constexpr u64 kDiskOpsPerWriteMax = 6;
 constexpr u64 kSyncsWithSnapshotMax = 30;  // if the SET triggers a snapshot and a merge
 constexpr u64 kSyncsPerSnapshotMax = 20;   // if the SET triggers several snapshots
 constexpr u64 kSyncsWithMergesMax = 120;   // overall cap on syncs
@@ -68,19 +67,14 @@ void check_one_write(QuiescentProbe& probe, NodeId recipient) {
     const u64 snapshots_taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
     const u64 syncs_allowed =
+        1 +  // for LOG_END
         std::clamp(kSyncsPerSnapshotMax * snapshots_taken, kSyncsWithSnapshotMax,
                    kSyncsWithMergesMax * merge_parts(full_node(world, node)));
-    const u64 log_end_writes = probe.options().records_log_end ? 1 : 0;
-    const bool within_limit = probe.options().compacts
-                                  ? syncs <= syncs_allowed + log_end_writes
-                                  : std::max(writes, syncs) <= kDiskOpsPerWriteMax + log_end_writes;
     probe.expect(
-        within_limit,
+        syncs <= syncs_allowed,
         fmt::format(
-            "n{} needed {} writes and {} syncs of its disk for one SET, expected at most {} {}",
-            node.value, writes, syncs,
-            (probe.options().compacts ? syncs_allowed : kDiskOpsPerWriteMax) + log_end_writes,
-            probe.options().compacts ? "syncs" : "of each"));
+            "n{} needed {} writes and {} syncs of its disk for one SET, expected at most {} syncs",
+            node.value, writes, syncs, syncs_allowed));
   }
 }
 

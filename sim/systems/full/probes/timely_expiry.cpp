@@ -93,12 +93,6 @@ std::string describe_expiry_failure(ProbeWorld& probe) {
   }
   probe.run_for(milliseconds(kHalfShortTtlMs));
   const auto remaining_ttl_ms = parse_integer(reply_text_from(probe, node, {"PTTL", "brief"}));
-  // Without `agrees_on_time`, log time stands still under a leader whose clock is behind.
-  if (!world.options().node.agrees_on_time) {
-    for (const std::string& key : keys) reply_text_from(probe, node, {"PERSIST", key});
-    reply_text_from(probe, node, {"DEL", "brief"});
-    return "";
-  }
   if (remaining_ttl_ms && *remaining_ttl_ms > kHalfShortTtlMs + kTtlCountdownSlackMs) {
     return fmt::format("a key had {} of 400 ms left after 200 ms, expected a PTTL of at most {}",
                        *remaining_ttl_ms, kHalfShortTtlMs + kTtlCountdownSlackMs);
@@ -115,9 +109,7 @@ std::string describe_expiry_failure(ProbeWorld& probe) {
   });
   if (!is_expired_key_deleted) return "a node keeps expired keys in memory 10 s after they expired";
   probe.checked().note("timely_expiry");
-  const u16 version =
-      full_node(world, node).versions().in_use(full_node(world, node).applied_index());
-  return version >= wire::ClockProbe::kMinProtocolVersion ? ttl_failure_after_restart(probe) : "";
+  return ttl_failure_after_restart(probe);
 }
 
 }  // namespace

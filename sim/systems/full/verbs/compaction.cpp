@@ -7,12 +7,8 @@ namespace snowflk::sim::scenario {
 
 std::string_view why_cannot_compact(const RunState& run, const CompactArgs& compact, NodeId id) {
   const node::Node& node = full_node(run.world, id);
-  if (!node.options().compacts) {
-    return "takes no snapshots: enable node.compacts, which is on by default in scenarios with "
-           "\"form\": 2";
-  }
   if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "is not running";
-  if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
+  if (!node.can_compact()) return "takes no snapshot until it has applied the version entry";
   if (node.applied_index() == LogIndex{}) return "has applied no entry";
   if (compact.up_to > node.applied_index().value) {
     return "has not applied that entry yet, so it cannot compact up to it";

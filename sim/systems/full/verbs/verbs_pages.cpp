@@ -38,7 +38,7 @@ std::optional<ParseError> validate_entry_target(const StepParseContext& parse_co
   if (needs_second_page(parse_context.step.verb) && !parse_context.has("other")) {
     return parse_context.missing_key_error("other");
   }
-  // Only the "rot" verb can target a byte within an entry; the others affect its whole page.
+  // Only the "flip_bit" verb can target a byte within an entry; the others affect its whole page.
   for (const std::string_view key : {"byte", "other_file", "other_byte"}) {
     if (!parse_context.has(key) || parse_context.step.verb == Verb::rot) continue;
     return parse_context.error(key, fmt::format("with \"{}\", \"{}\" needs \"file\"",
@@ -201,7 +201,7 @@ bool do_clear_disk_faults(RunState& run, const Step& step) {
 }
 
 constexpr std::array kDiskPageVerbRows{
-    verb_spec<DamageArgs>(Verb::rot, "rot", kNodeShape, do_flip_bit,
+    verb_spec<DamageArgs>(Verb::rot, "flip_bit", kNodeShape, do_flip_bit,
                           "Flips one bit on this node's disk, in a log entry or at a file offset",
                           {.optional_keys = {"file", "entry", "byte"},
                            .validate = validate_page_target,
@@ -260,7 +260,7 @@ constexpr std::array kDiskPageVerbRows{
          .optional_keys = {"byte"},
          .is_fault = always,
          .describe_step = describe_range_step}),
-    verb_spec(Verb::heal_disk, "mend", kNodesShape, do_clear_disk_faults,
+    verb_spec(Verb::heal_disk, "clear_disk_faults", kNodesShape, do_clear_disk_faults,
               "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
               "files; bit flips, damaged ranges and wipes are permanent",
               {.story = "disk faults cleared", .must_change_world = true}),

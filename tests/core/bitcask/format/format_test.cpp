@@ -57,15 +57,14 @@ TEST_CASE("a location has the exact size of a small record, unless an earlier fo
   for (u32 bytes = kRecordHeaderBytes; bytes < 128; bytes += kRecordAlign) {
     const auto location = RecordLocation::of(5, 4096, bytes);
     CHECK(RecordLocation::unpack(location.pack()).length == bytes);
-    const u64 earlier = to_legacy_location(location.pack());
-    CHECK(earlier == (5ULL << 35 | 512 << 8));
+    const u64 earlier = 5ULL << 35 | 512 << 8;  // Before format 2, the length code was 0.
+    CHECK(location.pack() >> 8 == earlier >> 8);
     CHECK(RecordLocation::unpack(earlier) == RecordLocation{5, 4096, 128});
     CHECK(RecordLocation::unpack(earlier).pack() == earlier);
     CHECK_FALSE(RecordLocation::unpack(earlier).is_sized());
   }
   const u64 larger = RecordLocation::of(5, 4096, 1000).pack();
   CHECK(larger == (5ULL << 35 | 512 << 8 | 0x30));
-  CHECK(to_legacy_location(larger) == larger);
 }
 
 // An empty value is distinct from a missing one.
@@ -170,6 +169,16 @@ TEST_CASE("the newest generation of metadata wins, from whichever file it is rea
   slots.slots[1][1] = older;
   CHECK(choose_meta(slots).meta == meta);
   CHECK(choose_meta(slots).proven);
+}
+
+// Release 0.1 could store a vote in the second generation.
+TEST_CASE("a missing metadata file does not prove that the first generation is the newest") {
+  MetaSlots slots;
+  for (auto& file : slots.slots) file.fill(std::unexpected(HeaderError::blank));
+  slots.slots[0][1] = Meta{.generation = 1};
+  CHECK(choose_meta(slots).proven);
+  slots.slots[0][0] = std::unexpected(HeaderError::damaged);
+  CHECK_FALSE(choose_meta(slots).proven);
 }
 
 TEST_CASE("a manifest comes back as it was written, with the members it was made for") {

@@ -33,7 +33,9 @@ StoreRig three_batches() {
 }
 constexpr u64 batch_at(u64 nth) { return (2 + nth) * kBlockBytes; }
 
-StoreRig open(const Files& files) {
+/// Opens the files without LOG_END, so that only the segments tell which batches were synced.
+StoreRig open(Files files) {
+  files.erase(kLogEndFile);
   StoreRig rig{CrashDisk{files}};
   rig.settle();
   return rig;
@@ -71,7 +73,8 @@ TEST_CASE("a zeroed payload before a sync marker is corruption") {
 TEST_CASE("a store that refuses its directory leaves it unchanged") {
   Files files = three_batches().disk.files();
   garble(files[kFirst], batch_at(1) + kDiskSectorBytes, 1);
-  const StoreRig rig = open(files);
+  StoreRig rig{CrashDisk{files}};
+  rig.settle();
   CHECK(rig.store.state() == StoreState::refusing);
   CHECK(rig.disk.files() == files);
 }
@@ -159,6 +162,20 @@ TEST_CASE("after an idle period the last batch gets a sync marker") {
   CHECK(before.store.deadline() == kNever);
   Files files = before.disk.files();
   zero(files[kFirst], batch_at(3), kBlockBytes);
+  CHECK(open(files).store.state() == StoreState::refusing);
+}
+
+TEST_CASE("a batch that fills its segment gets a sync marker in the next one") {
+  StoreRig before = three_batches();
+  u64 last = 3;
+  for (; batch_at(last + 1) < before.disk.files().at(kFirst).size(); ++last) {
+    before.append("entry", 3);
+    before.settle();
+  }
+  before.now = before.store.deadline();
+  before.settle();
+  Files files = before.disk.files();
+  zero(files[kFirst], batch_at(last), kBlockBytes);
   CHECK(open(files).store.state() == StoreState::refusing);
 }
 

@@ -12,9 +12,7 @@ class RecordingStore : public testing::StoreRig {
   using Files = std::map<FileId, FileBytes>;
   static constexpr u64 kDirectory = 41;
 
-  /// Without `directory`, behaves like a release that ignores LOG_END.
-  explicit RecordingStore(const Files& files = {}, std::optional<u64> directory = kDirectory,
-                          u64 entropy = 1)
+  explicit RecordingStore(const Files& files = {}, u64 directory = kDirectory, u64 entropy = 1)
       : StoreRig(testing::CrashDisk{files}, options_with(directory, entropy)) {
     settle();
     if (is_ready() && store.recovered().term == Term{}) store.set_hard_state(Term{1}, NodeId{1});
@@ -53,7 +51,7 @@ class RecordingStore : public testing::StoreRig {
   }
 
  private:
-  static StoreOptions options_with(std::optional<u64> directory, u64 entropy) {
+  static StoreOptions options_with(u64 directory, u64 entropy) {
     StoreOptions made = testing::rig_options();
     made.directory = directory;
     made.entropy = entropy;
@@ -177,10 +175,14 @@ TEST_CASE("a record that a downgraded node has left behind raises no alarm") {
   RecordingStore original;
   auto files = original.write_and_idle(5);
   if (GENERATE(false, true)) files = original.without_recorded_batch();
-  RecordingStore downgraded{files, std::nullopt};
+  // Release 0.3 neither reads nor writes LOG_END.
+  const FileBytes left_behind = files.at(kLogEndFile);
+  files.erase(kLogEndFile);
+  RecordingStore downgraded{files};
   downgraded.store.truncate(LogIndex{2});
-  REQUIRE(downgraded.write_and_idle(1).at(kLogEndFile) == files.at(kLogEndFile));
-  RecordingStore upgraded{downgraded.disk.files()};
+  files = downgraded.write_and_idle(1);
+  files.at(kLogEndFile) = left_behind;
+  RecordingStore upgraded{files};
   REQUIRE(upgraded.is_ready());
   CHECK(upgraded.store.last_index() == LogIndex{2});
   upgraded.write_and_idle(1);

@@ -1,6 +1,7 @@
 // Black-box tests of the store's guarantees, from bootstrap to reopening.
 #include "core/bitcask/store/store.hpp"
 
+#include "core/bitcask/store/read_retries.hpp"
 #include "core/bitcask/testing/image.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/store_rig.hpp"
@@ -19,6 +20,16 @@ StoreRig ready_rig() {
   rig.store.set_hard_state(Term{1}, NodeId{1});
   rig.settle();
   return rig;
+}
+
+TEST_CASE("one checksum failure among failed reads is not corruption") {
+  const bool fails_twice = GENERATE(false, true);
+  ReadRetries retries;
+  REQUIRE(retries.on_failed_read(ReadFault::too_short) == ReadVerdict::retry_read);
+  REQUIRE(retries.on_failed_read(fails_twice ? ReadFault::checksum : ReadFault::too_short) ==
+          ReadVerdict::retry_read);
+  CHECK(retries.on_failed_read(ReadFault::checksum) ==
+        (fails_twice ? ReadVerdict::corruption : ReadVerdict::failed));
 }
 
 TEST_CASE("an empty directory becomes a node only when told to bootstrap") {

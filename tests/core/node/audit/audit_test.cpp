@@ -340,19 +340,16 @@ TEST_CASE("chosen keys do not enlarge the slice of a routine comparison") {
 }
 
 TEST_CASE("replies that differed before protocol version 5 are not state divergence") {
-  BenchCluster cluster{3, 64ULL << 10, [](Host& host) { host.options.version = 4; }};
+  BenchCluster cluster{3, 64ULL << 10, [](Host& host) { hold_at_version(host, 4); }};
   REQUIRE(cluster.ask(cluster.elect(), {"SET", "k", "v"}) == "+OK");
   cluster.run(milliseconds(200));
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): as if it had given another reply.
   auto& replica = const_cast<machine::Replica&>(cluster.node(2).replica());
   replica.restart_digest();
-  cluster.step(2, node::Compact{});
-  cluster.run(milliseconds(200));
-  for (const u32 id : {1U, 2U, 3U}) {
-    cluster.host(id).options.version = 5;
-    cluster.restart(id);
-    cluster.run(seconds(1));
-  }
+  cluster.run(kRound);
+  cluster.host(3).cut_off = false;
+  cluster.restart(3);
+  cluster.run(seconds(1));
   cluster.run(kRound);
   CHECK(cluster.node(2).comparison().confirmed() == cluster.node(2).applied_index());
   CHECK(events_of<node::StatesCompared>(cluster.host(2)) == 0);

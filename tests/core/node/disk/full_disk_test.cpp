@@ -177,6 +177,25 @@ TEST_CASE("deletions that change no key add no hint files on a full disk") {
   CHECK(store.manifest().hints.size() == hints);
 }
 
+TEST_CASE("on a full disk, hint files keep no stale copies of large sessions") {
+  BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
+  const std::string session = cluster.ask(cluster.elect(), {"SNOWFLK.SESSION", "OPEN"}).substr(1);
+  const std::string value(30'000, 'v');
+  cluster.ask(1, {"SET", "large", value});
+  REQUIRE(cluster.ask(1, {"SNOWFLK.CALL", session, "1", "GETDEL", "large"}) == bulk(value));
+  fill_up(cluster);
+  const bitcask::Store& store = cluster.node(1).store();
+  const u64 target = store.snapshots() + 6;
+  for (u32 sent = 0; store.snapshots() < target; ++sent) {
+    REQUIRE(sent < 1'000);
+    REQUIRE(cluster.ask(1, {"DEL", std::string(3'000, 'k')}) == ":0");
+    REQUIRE(cluster.node(1).is_full());
+    u64 bytes = 0;
+    for (const auto& hint : store.manifest().hints) bytes += hint.bytes;
+    REQUIRE(bytes < 2 * value.size());
+  }
+}
+
 TEST_CASE("a snapshot leaves out the unmodified keys if the rest would not fit beside them") {
   // The hint of all keys takes about 10 blocks, so each later file is the first not to fit once.
   const u64 free_blocks = GENERATE(range(4U, 18U));

@@ -12,11 +12,10 @@ TEST_CASE("the id of a new directory is no invertible function of the boot entro
   options.self = NodeId{1};
   options.voters = {options.self};
   options.bootstrap = true;
-  options.records_log_end = GENERATE(true, false);  // Journals of earlier releases must replay.
   Node node{options};
   Effects effects;
   node.step({}, Booted{.entropy = 42, .files = {}, .ids = {}}, effects);
-  CHECK((node.directories().own() != bitcask::directory_id(42)) == options.records_log_end);
+  CHECK(node.directories().own() != bitcask::directory_id(42));
 }
 
 }  // namespace snowflk::node

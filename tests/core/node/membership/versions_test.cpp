@@ -9,6 +9,14 @@ namespace {
 
 Versions three_versions() { return {{NodeId{1}, NodeId{2}, NodeId{3}}, NodeId{1}, 5, 3}; }
 
+void fill_segments(test::BenchCluster& cluster) {
+  const u32 leader = cluster.elect();
+  for (u32 i = 0; i < 40; ++i) {
+    REQUIRE(cluster.ask(leader, {"SET", "k", std::string(10'000, 'v')}) == "+OK");
+  }
+  cluster.run(seconds(2));
+}
+
 }  // namespace
 
 TEST_CASE("the newest protocol version that all members have advertised can be used") {
@@ -45,19 +53,46 @@ TEST_CASE("a version is needed as soon as the log names it, and used when that i
   CHECK_FALSE(versions.refuses(NodeId{2}));
 }
 
-TEST_CASE("a cluster of protocol versions 4 and 5 takes snapshots") {
+TEST_CASE("a cluster of this release and the previous one takes snapshots") {
   test::BenchCluster cluster(3, 64ULL << 10, [](test::Host& host) {
-    host.options.version = host.options.self == NodeId{3} ? 4 : 5;
+    if (host.options.self == NodeId{3}) host.options.version = wire::kPreviousProtocolVersion;
   });
-  const u32 leader = cluster.elect();
-  for (u32 i = 0; i < 40; ++i) {
-    REQUIRE(cluster.ask(leader, {"SET", "k", std::string(10'000, 'v')}) == "+OK");
-  }
-  cluster.run(seconds(2));
+  fill_segments(cluster);
   for (const u32 id : {1U, 2U, 3U}) {
-    CHECK(cluster.node(id).versions().needed() == 4);
+    CHECK(cluster.node(id).versions().needed() == wire::kPreviousProtocolVersion);
     CHECK(cluster.node(id).store().floor() > LogIndex{});
   }
+}
+
+TEST_CASE("no snapshot is taken before protocol version 5") {
+  const auto version = GENERATE(as<u16>{}, 3, 4, 5);
+  test::BenchCluster cluster(3, 64ULL << 10,
+                             [&](test::Host& host) { test::hold_at_version(host, version); });
+  fill_segments(cluster);
+  for (const u32 id : {1U, 2U}) {
+    REQUIRE(cluster.node(id).versions().needed() == version);
+    CHECK((cluster.node(id).store().snapshot() != LogIndex{}) == (version == 5));
+  }
+  cluster.host(3).cut_off = false;
+  cluster.restart(3);
+  cluster.run(seconds(3));
+  for (const u32 id : {1U, 2U, 3U}) {
+    CHECK(cluster.node(id).versions().needed() == wire::kProtocolVersion);
+    CHECK(cluster.node(id).store().floor() > LogIndex{});
+  }
+}
+
+TEST_CASE("a leader that removes itself activates no version that it lacks") {
+  test::BenchCluster cluster(3, 64ULL << 10, [](test::Host& host) {
+    test::hold_at_version(host, 5);
+    if (host.options.self == NodeId{1}) host.options.version = wire::kPreviousProtocolVersion;
+  });
+  if (cluster.elect() != 1) REQUIRE(cluster.ask(2, {"RAFT.TRANSFER", "1"}) == "+OK");
+  REQUIRE(cluster.elect() == 1);
+  REQUIRE(cluster.ask(1, {"RAFT.CHANGE", "remove", "1", "remove", "3"}) == "+OK");
+  cluster.run(seconds(2));
+  CHECK(cluster.node(1).versions().needed() <= wire::kPreviousProtocolVersion);
+  CHECK(cluster.node(2).versions().needed() == wire::kProtocolVersion);
 }
 
 TEST_CASE("an upgrade cannot abandon an ineligible member") {

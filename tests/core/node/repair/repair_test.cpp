@@ -22,6 +22,7 @@ BenchCluster with_values(u32 count, u32 nodes = 3, Duration scrub = Duration{0})
   BenchCluster cluster{nodes, 64ULL << 10, [&](Host& host) {
                          host.options.value_cache_bytes = 0;
                          host.options.scrub_interval = scrub;
+                         host.options.reserves = true;  // for the copies of hints
                        }};
   const u32 leader = cluster.elect();
   cluster.run(milliseconds(100));

@@ -211,7 +211,8 @@ TEST_CASE("a transaction that only reads appends no entry") {
 TEST_CASE("from protocol version 6 on, WATCH distinguishes the most recently changed keys") {
   BenchCluster cluster{3, 64 << 10, [](Host& host) {
                          host.options.bounds.changed_keys_max = 3;
-                         host.options.version = host.options.self.value == 3 ? 5 : 6;
+                         host.options.version = 6;
+                         hold_at_version(host, 5);
                        }};
   const auto slot_of = [](const std::string& key) { return hash64(as_bytes(key), 0) % 16384; };
   std::string twin = "0";
@@ -237,7 +238,7 @@ TEST_CASE("from protocol version 6 on, WATCH distinguishes the most recently cha
     CHECK(!holds_after(watch(), {twin}));
     CHECK(!holds_after(early = watch(), {"k"}));
   }
-  cluster.host(3).options.version = 6;
+  cluster.host(3).cut_off = false;
   restart_all();
   restart_all();
   if (watched_before) CHECK(!holds_after(early, {}));
@@ -282,17 +283,16 @@ TEST_CASE("expiry times, flushes and watched keys survive snapshots, merges and 
   CHECK(events_of<node::WithdrewFromRaft>(cluster.host(cluster.follower)) == 0);
 }
 
-TEST_CASE("while a member has protocol version 4, KEEPTTL works and expiry times are refused") {
-  const u32 older = GENERATE(1U, 2U, 3U);
-  BenchCluster cluster{3, 64 << 10, [&](Host& host) {
-                         host.options.version = host.options.self.value == older ? 4 : 5;
-                       }};
+TEST_CASE("before protocol version 5, expiry times are refused") {
+  BenchCluster cluster{3, 64 << 10, [](Host& host) { hold_at_version(host, 4); }};
   cluster.run(seconds(1));
-  for (const u32 id : {1U, 2U, 3U}) {
-    CHECK(cluster.ask(id, {"SET", "k", "1", "KEEPTTL"}) == "+OK");
-    CHECK(cluster.ask(id, {"SET", "k", "2", "EX", "1"}).starts_with("-ERR"));
-    CHECK(cluster.ask(id, {"SNOWFLK.EXEC", "2", "INCR", "k"}).starts_with("-ERR"));
-    CHECK(cluster.ask(id, {"TTL", "k"}) == (id == older ? "-ERR unknown command" : ":-1"));
+  const std::string refusal = "-ERR not all members know this command: upgrade member 3 first";
+  for (const u32 id : {1U, 2U}) {
+    CHECK(cluster.ask(id, {"SET", "k", "1"}) == "+OK");
+    CHECK(cluster.ask(id, {"SET", "k", "2", "KEEPTTL"}) == refusal);
+    CHECK(cluster.ask(id, {"SET", "k", "2", "EX", "1"}) == refusal);
+    CHECK(cluster.ask(id, {"SNOWFLK.EXEC", "2", "INCR", "k"}) == refusal);
+    CHECK(cluster.ask(id, {"TTL", "k"}) == ":-1");
   }
 }
 

@@ -15,7 +15,7 @@ std::string copied_key(u32 number) { return std::to_string(number) + std::string
 
 /// Scanning the records alone would give wrong values, because of rejected writes and deletions.
 BenchCluster with_copied_hints(u32 nodes) {
-  BenchCluster cluster{nodes, 64ULL << 10};
+  BenchCluster cluster{nodes, 64ULL << 10, [](Host& host) { host.options.reserves = true; }};
   const u32 leader = cluster.elect();
   cluster.run(milliseconds(100));
   for (u32 i = 0; i < kCopiedKeys; ++i) cluster.ask(leader, {"SET", copied_key(i), "right"});

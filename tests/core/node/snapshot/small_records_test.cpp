@@ -5,6 +5,7 @@
 #include "core/bitcask/format/hint.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
+#include "tests/core/node/snapshot/old_hints.hpp"
 
 namespace snowflk::test {
 namespace {
@@ -14,8 +15,8 @@ constexpr u64 kTinySegment = 64ULL << 10;
 /// A single node whose keys and values all have the same sizes.
 class SmallRecords {
  public:
-  SmallRecords(u32 key_bytes, u32 value_bytes, u16 version = wire::kProtocolVersion)
-      : cluster{1, kTinySegment, [&](Host& host) { host.options.version = version; }},
+  SmallRecords(u32 key_bytes, u32 value_bytes)
+      : cluster{1, kTinySegment, [](Host& host) { host.options.reserves = true; }},
         key_bytes_(key_bytes),
         value_(value_bytes, 'v') {
     cluster.elect();
@@ -53,7 +54,24 @@ class SmallRecords {
   [[nodiscard]] u64 live() { return keys() * bitcask::record_bytes(key_bytes_, value_.size()); }
   /// The disk usage bound from docs/run/STORAGE.md.
   [[nodiscard]] u64 bound() { return 3 * (live() + keys() * key_bytes_) + 4 * kTinySegment; }
-  [[nodiscard]] u64 used() { return cluster.host(1).disk.used(); }
+  /// The size of all files but the reserve, including the copies of the hints.
+  [[nodiscard]] u64 used() {
+    u64 bytes = 0;
+    for (const bitcask::FoundFile& found : cluster.host(1).disk.files()) {
+      if (found.file.kind != bitcask::FileKind::reserve) bytes += found.size;
+    }
+    return bytes;
+  }
+
+  /// Restarts on hints as releases before 0.2 wrote them, without the sizes of small records.
+  void restart_with_unsized_hints() {
+    REQUIRE(hints_are_sized());
+    const auto without_size = [](u64 place) {
+      return place == bitcask::HintEncoder::kErased ? place : place & ~u64{0xff};
+    };
+    rewrite_hints(cluster.host(1).disk, without_size, [](Bytes state) { return state; });
+    restart();
+  }
 
   /// Whether any hint file stores the size of a small record.
   bool hints_are_sized() {
@@ -92,35 +110,22 @@ TEST_CASE("an idle directory keeps its bound with records of every size") {
   CHECK(store.used() <= store.bound());
 }
 
-TEST_CASE("hints have the sizes of small records only when earlier versions are shut out") {
-  SmallRecords store{10, 6, 4};
-  store.change("MSET", 6'000, 10);
-  store.rest();
-  REQUIRE(store.cluster.node(1).store().snapshot() != LogIndex{});
-  CHECK_FALSE(store.hints_are_sized());
-  store.cluster.host(1).options.version = 5;
-  store.restart();
-  store.change("MSET", 6'000, 5);
-  store.rest();
-  CHECK(store.hints_are_sized());
-}
-
 TEST_CASE("records that a hint has without their sizes are measured, and copied only if need be") {
-  SmallRecords store{10, 70, 4};
+  SmallRecords store{10, 70};
   store.change("MSET", 6'000, 10);
   store.rest();
   store.restart();
   const auto merged = store.cluster.node(1).store().manifest().merged;
-  store.restart();
+  store.restart_with_unsized_hints();
   for (const auto& file : merged) {
     CHECK(store.cluster.host(1).disk.contents().contains({bitcask::FileKind::merged, file.number}));
   }
   CHECK(store.cluster.ask(1, {"STRLEN", store.key(17)}) == ":70");
 
-  SmallRecords smaller{10, 6, 4};
+  SmallRecords smaller{10, 6};
   smaller.change("MSET", 20'000, 10);
   smaller.rest();
-  smaller.restart();
+  smaller.restart_with_unsized_hints();
   smaller.change("DEL", 20'000, 8);
   smaller.rest();
   CHECK(smaller.used() <= smaller.bound());

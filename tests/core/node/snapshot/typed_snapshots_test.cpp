@@ -4,10 +4,13 @@
 #include <string>
 
 #include "core/node/audit/comparison.hpp"
+#include "core/node/snapshot/snapshot_state.hpp"
+#include "core/trace/codec.hpp"
 #include "core/typed/typed_service.hpp"
 #include "snowflk/replicated.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
+#include "tests/core/node/snapshot/old_hints.hpp"
 #include "tests/typed/till.hpp"
 
 namespace snowflk::test {
@@ -73,11 +76,13 @@ const kv::Service* service_of() {
 /// A cluster that begins with the first version of Shop.
 class Shops {
  public:
-  Shops(u32 nodes, u16 version, u64 bound = machine::kStateBytesMax)
+  Shops(u32 nodes, u16 version, u64 bound = machine::kStateBytesMax,
+        u16 first_version = wire::kBaseProtocolVersion)
       : cluster(nodes, 256U << 10,
                 [&](Host& host) {
                   host.options.type = service_of<shop_first::Shop>();
                   host.options.version = version;
+                  host.options.first_version = first_version;
                   host.options.bounds.state_bytes_max = bound;
                 }),
         leader(cluster.elect()),
@@ -118,10 +123,10 @@ class Shops {
     REQUIRE(cluster.node(leader).store().floor() > cluster.node(other).applied_index());
   }
   template <class State>
-  void restart_as(u32 node, u16 version = wire::kProtocolVersion) {
+  void restart_as(u32 node) {
     cluster.host(node).cut_off = false;
     cluster.host(node).options.type = service_of<State>();
-    cluster.host(node).options.version = version;
+    cluster.host(node).options.version = wire::kProtocolVersion;
     cluster.restart(node);
     cluster.run(seconds(1));
   }
@@ -195,21 +200,14 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
   }
 }
 
-TEST_CASE("a state above 8 MiB is refused before protocol version 5, then sent in parts") {
-  Shops shops{3, 4};
+TEST_CASE("a state above 8 MiB is sent in parts") {
+  Shops shops{3, wire::kPreviousProtocolVersion};
   shops.force_snapshot_transfers(9, 1'000'000);
-  shops.restart_as<shop_first::Shop>(shops.other, 4);
-  const std::string member = "member " + std::to_string(shops.other);
-  CHECK(shops.cluster.node(shops.leader)
-            .snapshot_refusal_reason()
-            .starts_with(member + " needs a snap"));
-  CHECK(!shops.cluster.node(shops.leader).is_installing());
-  CHECK(shops.ask(shops.leader, "stock", "more") == ":10");
-
-  for (u32 node = 1; node <= 3; ++node) shops.restart_as<shop_first::Shop>(node);
+  shops.restart_as<shop_first::Shop>(shops.other);
   shops.cluster.run(seconds(3));
+  CHECK(shops.cluster.host(shops.leader).sent.contains("install_state"));
   for (u32 node = 1; node <= 3; ++node) {
-    CHECK(shops.ask(node, "tally") == ":10");
+    CHECK(shops.ask(node, "tally") == ":9");
     CHECK(shops.cluster.node(node).snapshot_refusal_reason().empty());
   }
 }
@@ -230,7 +228,7 @@ TEST_CASE("without a snapshot, an older program halts at the entry that begins a
 }
 
 TEST_CASE("a large state is in one hint, however many snapshots were taken") {
-  Shops shops{1, 5};
+  Shops shops{1, wire::kProtocolVersion};
   for (int round = 0; round < 4; ++round) {
     shops.stock(1, 100'000);
     shops.take_snapshot(1);
@@ -266,7 +264,7 @@ TEST_CASE("chunks of two different states are never combined") {
 }
 
 TEST_CASE("startup matches reordered fields by name, and safely rejects other changes") {
-  Shops shops{1, 5};
+  Shops shops{1, wire::kProtocolVersion};
   shops.stock(2, 500);
   shops.take_snapshot(1);
   shops.restart_as<shop_narrowed::Shop>(1);
@@ -280,20 +278,28 @@ TEST_CASE("startup matches reordered fields by name, and safely rejects other ch
 }
 
 TEST_CASE("a snapshot of protocol version 4 is read by position, and the upgrade replaces it") {
-  Shops shops{1, 4};
+  // The log has no version entry, so it can pass for one of version 4.
+  Shops shops{1, wire::kProtocolVersion, machine::kStateBytesMax, wire::kProtocolVersion};
   shops.stock(2, 500);
   shops.take_snapshot(1);
+  const std::string positional = encode(shop_first::Shop{
+      .deliveries = 2, .bytes = 1000, .shelves = std::vector(2, std::string(500, 'g'))});
+  const auto to_positional = [&](Bytes encoded) {
+    node::SnapshotState state = trace::decode<node::SnapshotState>(encoded).value();
+    state.machine = as_bytes(positional);
+    std::vector<std::byte> converted;
+    trace::encode(state, converted);
+    return converted;
+  };
+  rewrite_hints(shops.cluster.host(1).disk, std::identity{}, to_positional);
+  shops.cluster.host(1).options.first_version = 4;
+  shops.cluster.host(1).options.compacts_on_request = true;  // No other snapshot is due.
   shops.restart_as<shop_narrowed::Shop>(1);
   CHECK(shops.halt_of(1).ends_with("Upgrade snowflk first, and change fields later"));
-  shops.restart_as<shop_first::Shop>(1, 4);
-  CHECK(shops.ask(1, "tally") == ":2");
 
-  shops.cluster.host(1).options.version = 5;
-  shops.cluster.restart(1);
-  while (events_of<node::VersionActivated>(shops.cluster.host(1)) < 2) {
-    shops.cluster.run(milliseconds(1));
-  }
-  shops.cluster.run(milliseconds(5));
+  shops.restart_as<shop_first::Shop>(1);
+  REQUIRE(events_of<node::VersionActivated>(shops.cluster.host(1)) == 1);
+  CHECK(shops.ask(1, "tally") == ":2");
   shops.restart_as<shop_swapped::Shop>(1);
   CHECK(shops.ask(1, "tally") == ":2");
 }

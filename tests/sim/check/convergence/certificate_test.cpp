@@ -21,7 +21,9 @@ WorldOptions small_world() {
   return options;
 }
 
+/// The node restarts in isolation, so that its peers cannot repair it.
 void restart_after_power_cut(CheckedRun& run, NodeId node) {
+  ScriptControls{run.world}.isolate(node);
   ScriptControls{run.world}.crash(node, CrashKind::machine);
   CHECK(run.run_for(Duration{0}));
   ScriptControls{run.world}.restart(node);
@@ -167,6 +169,7 @@ TEST_CASE("a certificate names the first committed entry that no participating n
   WorldOptions options = small_world();
   options.workload.operations = 10'000;
   options.workload.timeout = milliseconds(200);
+  options.node.segment_bytes = 32 << 20;  // No snapshot replaces the entries.
   CheckedRun run{options};
   REQUIRE(run.run_for(milliseconds(600)));
   const NodeId behind{run.world.leader() == NodeId{3} ? 2U : 3U};
@@ -193,7 +196,8 @@ TEST_CASE("a certificate names the first committed entry that no participating n
 }
 
 TEST_CASE("a cluster counts as stuck only when all nodes have started") {
-  const auto wiped = scenario::parse(R"({"story": "s", "nodes": 3, "script": [
+  const auto wiped = scenario::parse(R"({"format": 3, "story": "s", "nodes": 3,
+    "node": {"bootstraps": false}, "script": [
     {"until": "leader"}, {"propose": ["SET", "x", 1], "as": "w"}, {"until": "answered"},
     {"run": "100ms"}, {"wipe": "all"}]})");
   REQUIRE(wiped);
@@ -205,7 +209,8 @@ TEST_CASE("a cluster counts as stuck only when all nodes have started") {
         "no majority is possible: 3 of 3 nodes refuse; entry 2 of term 1 is held by nobody"));
   }
   const auto before = scenario::parse(
-      R"({"story": "s", "nodes": 3, "script": [{"run": "10ms"}, {"wipe": "all"}]})");
+      R"({"format": 3, "story": "s", "nodes": 3, "node": {"bootstraps": false},
+          "script": [{"run": "10ms"}, {"wipe": "all"}]})");
   REQUIRE(before);
   const scenario::RunResult result = scenario::run(*before, 1, nullptr);
   INFO(result.convergence_skip_reason);
@@ -226,7 +231,7 @@ TEST_CASE("a flipped bit is recorded with its file") {
 }
 
 TEST_CASE("no false alarm if a segment loses its first batch, or an unlisted file comes back") {
-  const auto swarm = scenario::parse(R"({"story": "s", "swarm": true})");
+  const auto swarm = scenario::parse(R"({"format": 3, "story": "s", "swarm": true})");
   REQUIRE(swarm);
   // In three of these worlds, the lost batch was the first of a segment, and the node reports it at
   // the end of the previous one. In the other, a lost file reappears that no manifest lists.

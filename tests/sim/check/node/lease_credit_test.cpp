@@ -7,7 +7,7 @@ namespace {
 
 TEST_CASE("skipped time counts towards the current lease promise, but not towards later ones") {
   const auto file = *scenario::parse(
-      R"({"story": "S.", "release": "current", "node": {"leases": true},
+      R"({"story": "S.", "format": 3, "node": {"leases": true},
           "script": [{"until": "leader"}]})");
   scenario::RunState run{file, run_options(file, 1), nullptr};
   REQUIRE(execute_script(run));

@@ -36,7 +36,7 @@ RunResult run_of(const Scenario& scenario, Last& last, u64 seed = 1) {
 Scenario leader_left_out(std::string_view how, const std::string& more = {}) {
   return scenario_of(R"("workload": {"clients": 3, "operations": 200, "think_mean": "10ms"},
       "script": [{"until": "leader", "as": "old"}, {"run": "300ms"},
-                 {"leave_out": "old", "how": ")" +
+                 {"fail_permanently": "old", "how": ")" +
                      std::string{how} + R"("}, {"run": "300ms"})" + more + "]");
 }
 
@@ -79,8 +79,10 @@ TEST_CASE("whatever lasting fault the leader has, the other nodes agree and serv
 
 TEST_CASE("clients leave a node that is left out, even if they have used no other") {
   const Scenario scenario = scenario_of(
-      R"("workload": {"clients": 6, "operations": 400, "think_mean": "10ms", "loyal": "1/1"},
-         "script": [{"until": "leader"}, {"run": "500ms"}, {"leave_out": 2, "how": "frozen"}])");
+      R"("workload": {"clients": 6, "operations": 400, "think_mean": "10ms",
+                      "pinned_clients": "1/1"},
+         "script": [{"until": "leader"}, {"run": "500ms"},
+                    {"fail_permanently": 2, "how": "frozen"}])");
   Last last;
   CHECK_FALSE(run_of(scenario, last).violation);
   REQUIRE(last.last);
@@ -103,7 +105,7 @@ TEST_CASE("if all nodes are left out, clients may ask any of them") {
 }
 
 TEST_CASE("healing does not change a node that is left out") {
-  const std::string heal = R"(, {"heal": "all"}, {"run": "100ms"})";
+  const std::string heal = R"(, {"heal": "all", "optional": true}, {"run": "100ms"})";
   const auto after = [&](std::string_view how) {
     Last last;
     CHECK_FALSE(run_of(leader_left_out(how, heal), last).violation);
@@ -147,15 +149,15 @@ TEST_CASE("a node that is left out cannot be restored, nor left out again") {
   };
   CHECK(mistake("down", R"(, {"restart": "old"})").ends_with(" is permanently down"));
   CHECK(mistake("frozen", R"(, {"resume": "old"})").ends_with(" is permanently paused"));
-  CHECK(mistake("deaf", R"(, {"leave_out": "old", "how": "mute"})")
+  CHECK(mistake("deaf", R"(, {"fail_permanently": "old", "how": "mute"})")
             .ends_with(" already has a permanent fault"));
   const auto refusal = [](const std::string& step) {
-    const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
+    const auto scenario = parse(R"({"format": 3, "story": "s", "script": [)" + step + "]}");
     return scenario ? std::string{"none"} : scenario.error().text;
   };
-  CHECK(refusal(R"({"leave_out": 1})") ==
-        "\"leave_out\" needs \"how\" (the kind of permanent fault)");
-  CHECK(refusal(R"({"leave_out": 1, "how": "frosen"})").find("frozen") != std::string::npos);
+  CHECK(refusal(R"({"fail_permanently": 1})") ==
+        "\"fail_permanently\" needs \"how\" (the kind of permanent fault)");
+  CHECK(refusal(R"({"fail_permanently": 1, "how": "frosen"})").find("frozen") != std::string::npos);
   CHECK(refusal(R"({"crash": 1, "how": "down"})") == "\"how\" cannot be combined with \"crash\"");
 }
 
@@ -163,7 +165,8 @@ TEST_CASE("if no majority is left, a certificate says so, and only safety is che
   Last last;
   const Scenario scenario = scenario_of(
       R"("workload": {"clients": 2, "operations": 50, "think_mean": "10ms"},
-         "script": [{"until": "leader"}, {"run": "1s"}, {"leave_out": [1, 3], "how": "frozen"}])");
+         "script": [{"until": "leader"}, {"run": "1s"},
+                    {"fail_permanently": [1, 3], "how": "frozen"}])");
   const RunResult result = run_of(scenario, last);
   CHECK_FALSE(result.violation);
   CHECK(result.convergence_skip_reason.starts_with(
@@ -215,9 +218,9 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
 TEST_CASE("seeds draw every lasting fault, and leave out only a minority") {
   std::set<PermanentFault> kinds;
   const Scenario scenario =
-      scenario_of(R"("swarm": true, "nodes": 5, "faults": {"left_out_max": 2})");
+      scenario_of(R"("swarm": true, "nodes": 5, "faults": {"permanent_faults_max": 2})");
   const Scenario without =
-      scenario_of(R"("swarm": true, "nodes": 5, "faults": {"left_out_max": 0})");
+      scenario_of(R"("swarm": true, "nodes": 5, "faults": {"permanent_faults_max": 0})");
   for (u64 seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
     Last last;
@@ -229,7 +232,8 @@ TEST_CASE("seeds draw every lasting fault, and leave out only a minority") {
     CHECK(none.left_out.empty());
   }
   CHECK(kinds.size() == kPermanentFaultCount);
-  CHECK_FALSE(parse(R"({"story": "s", "nodes": 4, "faults": {"left_out_max": 2}})"));
+  CHECK_FALSE(
+      parse(R"({"format": 3, "story": "s", "nodes": 4, "faults": {"permanent_faults_max": 2}})"));
 }
 
 }  // namespace

@@ -51,8 +51,8 @@ TEST_CASE("a coverage point records its condition, and evaluates it only with a 
 }
 
 TEST_CASE("a fault-free election reaches only some coverage points") {
-  const auto scenario =
-      parse(R"({"story": "s", "script": [{"until": "leader"}, {"propose": ["SET", "k", 1]},
+  const auto scenario = parse(
+      R"({"format": 3, "story": "s", "script": [{"until": "leader"}, {"propose": ["SET", "k", 1]},
         {"until": "idle"}, {"run": "1s"}]})");
   if (!scenario) FAIL(describe("s", scenario.error()));
   const CoveragePointRecorder notes;

@@ -9,7 +9,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 FaultCoverageCounts counts_of(const std::string& members) {
-  const auto scenario = parse(R"({"story": "s", )" + members + "}");
+  const auto scenario = parse(R"({"format": 3, "story": "s", )" + members + "}");
   if (!scenario) FAIL(describe("s", scenario.error()));
   FaultCoverageCollector ledger;
   const RunResult result = run(*scenario, 1, &ledger);

@@ -6,7 +6,7 @@ namespace {
 
 /// The parse error or the violation of a scenario with these members; empty if it passes.
 std::string naming_error(const std::string& members) {
-  const auto parsed = parse(R"({"story": "s", )" + members + "}");
+  const auto parsed = parse(R"({"format": 3, "story": "s", )" + members + "}");
   if (!parsed) return parsed.error().text;
   const RunResult result = run(*parsed, 1, nullptr);
   return result.violation ? result.violation->sentence : "";
@@ -28,7 +28,7 @@ TEST_CASE("leader means the node that leads at that step") {
     {"until": {"role": {"leader": "leader", "old": "down"}}}, {"cut": "leader->*"}])") == "");
   CHECK(naming_error(R"("script": [{"crash": "leader"}])").contains("there is no leader now"));
   CHECK(naming_error(R"("script": [{"crash": "leader", "optional": true}])") == "");
-  CHECK(naming_error(R"("release": "current", "script": [{"change": "remove leader"}])")
+  CHECK(naming_error(R"("script": [{"change": "remove leader"}])")
             .contains("there is no leader now"));
   CHECK(
       naming_error(R"("script": [{"expect": {"term": {"leader": 1}}}])").contains("no leader now"));

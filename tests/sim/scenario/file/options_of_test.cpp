@@ -11,8 +11,9 @@ TEST_CASE("drawn options fit those that the file sets") {
        {R"("nodes": 1)", R"("nodes": 9)", R"("node": {"batch_bytes_max": 32768})",
         R"("node": {"segment_bytes": 65536})",
         R"("node": {"batch_bytes_max": 1000000, "value_cache_bytes": 1024})",
-        R"("faults": {"rot_every": "100ms", "rot_nodes_max": 2})",
-        R"("faults": {"rot_nodes_max": 9})", R"("nodes": 2, "faults": {"rot_nodes_max": 2})",
+        R"("faults": {"bit_flip_every": "100ms", "corruptible_nodes_max": 2})",
+        R"("faults": {"corruptible_nodes_max": 9})",
+        R"("nodes": 2, "faults": {"corruptible_nodes_max": 2})",
         R"("node": {"heartbeat_interval": "400ms"})", R"("node": {"election_timeout_max": "40ms"})",
         R"("node": {"election_timeout_min": "2s"})",
         R"("node": {"heartbeat_interval": "900ms", "election_timeout_max": "1s"})",
@@ -30,9 +31,9 @@ TEST_CASE("a file whose own options contradict each other is refused") {
   for (const std::string members :
        {R"("node": {"batch_bytes_max": 32768, "segment_bytes": 65536})",
         R"("node": {"heartbeat_interval": "2s", "election_timeout_min": "1s"})",
-        R"("nodes": 3, "faults": {"rot_nodes_max": 4})"}) {
+        R"("nodes": 3, "faults": {"corruptible_nodes_max": 4})"}) {
     INFO(members);
-    CHECK(!parse(R"({"story": "s", "swarm": true, )" + members + "}"));
+    CHECK(!parse(R"({"format": 3, "story": "s", "swarm": true, )" + members + "}"));
   }
 }
 

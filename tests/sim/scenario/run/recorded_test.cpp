@@ -8,8 +8,8 @@ namespace snowflk::sim::scenario {
 namespace {
 
 Scenario recorded(const std::string& steps) {
-  const auto scenario = parse(R"({"story": "s", "recorded": true, "heal": false,
-    "by_hand": ["timers", "messages"], "script": [)" +
+  const auto scenario = parse(R"({"format": 3, "story": "s", "recorded": true, "heal": false,
+    "manual": ["timers", "messages"], "script": [)" +
                               steps + "]}");
   if (!scenario) FAIL(describe("recorded", scenario.error()));
   return *scenario;
@@ -74,7 +74,8 @@ TEST_CASE("finishing all operations of a disk includes those that follow from th
 
 TEST_CASE("a client can give up an operation only once") {
   const RunResult result = run(recorded(std::string{kElection} + R"(,
-    {"propose": ["SET", "x", "1"], "to": 1, "as": "op1"}, {"give_up": "op1"}, {"give_up": "op1"},
+    {"propose": ["SET", "x", "1"], "to": 1, "as": "op1"},
+    {"disconnect_client": "op1"}, {"disconnect_client": "op1"},
     {"exchange": [1, 2]})"),
                                1, nullptr);
   INFO((result.violation ? result.violation->sentence : std::string{}));
@@ -85,9 +86,9 @@ TEST_CASE("a client can give up an operation only once") {
 TEST_CASE("a recorded schedule that is written and read again gives the same run") {
   const Scenario scenario = recorded(std::string{kElection} +
                                      R"(, {"propose": ["SET", "x", "1"], "to": 2, "as": "op1"},
-    {"propose": ["GET", "x"], "to": 3, "as": "op2"}, {"give_up": "op2"},
+    {"propose": ["GET", "x"], "to": 3, "as": "op2"}, {"disconnect_client": "op2"},
     {"after": "5ms", "exchange": [1, 2]}, {"duplicate": "append_entries", "link": "1->3"},
-    {"power_cut": 3}, {"restart": 3}, {"rot": 2, "file": "meta.0", "byte": 9},
+    {"power_cut": 3}, {"restart": 3}, {"flip_bit": 2, "file": "meta.0", "byte": 9},
     {"bad_sector": 2, "file": "seg-0000000000000001.log", "byte": 4608},
     {"stale_read": 2, "file": "meta.0", "once": true}, {"jump": 2, "ms": -9, "ns": -8},
     {"misdirected_read": 2, "file": "meta.0", "other_file": "meta.1", "other_byte": 1},
@@ -97,9 +98,9 @@ TEST_CASE("a recorded schedule that is written and read again gives the same run
     {"fail": 1, "operation": "read", "bytes": 1},
     {"finish": 2, "lane": "log", "all": true}, {"finish": 2, "all": true},
     {"finish_read": 1}, {"finish_read": 2, "file": "meta.0", "byte": 4096, "number": 2},
-    {"redraw": 12},
+    {"reseed": 12},
     {"wake": 1}, {"deliver": "append_entries", "link": "1->2", "flip": 99},
-    {"crash": 2, "under_way": "log"}, {"restart": 2},
+    {"crash": 2, "in_flight": "log"}, {"restart": 2},
     {"stream_down": "1->2"}, {"stream_down": "2->1"}, {"stream_up": ["1->2", "2->1"]})");
   const WorldOptions options = run_options(scenario, 7);
   const std::string text = write(scenario, options, "{}");
@@ -115,7 +116,7 @@ TEST_CASE("a recorded schedule that is written and read again gives the same run
 }
 
 TEST_CASE("manually scheduled streams open and close only by script") {
-  const std::string start = R"({"by_hand": ["timers", "messages", "streams"]}, )";
+  const std::string start = R"({"manual": ["timers", "messages", "streams"]}, )";
   const std::string without = R"({"campaign": 1}, {"exchange": [1, 2]}, {"restart": 3},
     {"expect": {"role": {"1": "leader"}}})";
   const RunResult up = run(
@@ -134,9 +135,10 @@ TEST_CASE("manually scheduled streams open and close only by script") {
 // A starting node first reads the copies of its metadata, one after the other.
 TEST_CASE("a manually scheduled disk read waits until the script finishes it") {
   const auto after = [](const std::string& steps) {
-    const auto scenario = parse(R"({"story": "s", "nodes": 1, "heal": false, "script": [
-      {"until": "leader"}, {"by_hand": ["reads"]}, {"crash": 1}, {"restart": 1}, )" +
-                                steps + "]}");
+    const auto scenario =
+        parse(R"({"format": 3, "story": "s", "nodes": 1, "heal": false, "script": [
+      {"until": "leader"}, {"manual": ["reads"]}, {"crash": 1}, {"restart": 1}, )" +
+              steps + "]}");
     if (!scenario) FAIL(describe("reads", scenario.error()));
     const RunResult result = run(*scenario, 1, nullptr);
     return result.violation ? result.violation->sentence : std::string{};
@@ -150,11 +152,12 @@ TEST_CASE("a manually scheduled disk read waits until the script finishes it") {
             .ends_with("fewer than 3 reads of n1 are pending"));
   CHECK(after(R"({"run": "1s"}, {"crash": 1}, {"finish_read": 1})")
             .ends_with("no read of n1 is pending"));
-  CHECK(after(R"({"run": "1s"}, {"by_hand": []}, {"until": "leader"})").empty());
+  CHECK(after(R"({"run": "1s"}, {"manual": []}, {"until": "leader"})").empty());
 }
 
 TEST_CASE("a link from a node to itself is refused, even if the node is called by a name") {
-  const auto scenario = parse(R"({"story": "s", "heal": false, "by_hand": ["timers"], "script": [
+  const auto scenario =
+      parse(R"({"format": 3, "story": "s", "heal": false, "manual": ["timers"], "script": [
     {"until": "idle"}, {"campaign": 2}, {"until": "leader", "as": "a"}, {"cut": "a->2"}]})");
   if (!scenario) FAIL(describe("named", scenario.error()));
   const RunResult result = run(*scenario, 1, nullptr);
@@ -164,7 +167,7 @@ TEST_CASE("a link from a node to itself is refused, even if the node is called b
 }
 
 std::string refusal_of(const std::string& step) {
-  const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
+  const auto scenario = parse(R"({"format": 3, "story": "s", "script": [)" + step + "]}");
   return scenario ? std::string{} : scenario.error().text;
 }
 
@@ -180,9 +183,9 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"finish_read": 1, "number": 0})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish_read": 1, "error": "io"})") ==
         "\"error\" cannot be combined with \"finish_read\"");
-  CHECK(refusal_of(R"({"redraw": 0})").starts_with("expected"));
-  CHECK(refusal_of(R"({"redraw": "anew"})").starts_with("expected"));
-  CHECK(refusal_of(R"({"redraw": 1e30})").starts_with("expected"));
+  CHECK(refusal_of(R"({"reseed": 0})").starts_with("expected"));
+  CHECK(refusal_of(R"({"reseed": "anew"})").starts_with("expected"));
+  CHECK(refusal_of(R"({"reseed": 1e30})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish_read": 1, "byte": 7})") ==
         "with \"finish_read\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"finish_read": 1, "file": "notes"})")
@@ -197,10 +200,10 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
         "\"flip\" cannot be combined with \"drop\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "read", "file": "x"})")
             .starts_with("expected the name of a node's data file"));
-  CHECK(refusal_of(R"({"give_up": "w"})") == "no earlier proposal is named \"w\"");
-  CHECK(refusal_of(R"({"rot": 1, "entry": 2, "file": "meta.0"})") ==
-        "\"rot\" takes \"entry\" or \"file\", not both");
-  CHECK(refusal_of(R"({"rot": 1, "file": "notes.txt"})")
+  CHECK(refusal_of(R"({"disconnect_client": "w"})") == "no earlier proposal is named \"w\"");
+  CHECK(refusal_of(R"({"flip_bit": 1, "entry": 2, "file": "meta.0"})") ==
+        "\"flip_bit\" takes \"entry\" or \"file\", not both");
+  CHECK(refusal_of(R"({"flip_bit": 1, "file": "notes.txt"})")
             .starts_with("expected the name of a node's data file"));
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "entry": 2})") ==
         "\"bad_sector\" takes \"entry\" or \"file\", not both");

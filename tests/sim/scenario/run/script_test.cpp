@@ -15,7 +15,7 @@ RunResult run_of(const std::string& members, Watcher* watcher = nullptr) {
 
 /// A script that elects n1 of three nodes with manual timers, and then runs `steps`.
 std::string with_leader(const std::string& steps) {
-  return R"("by_hand": ["timers"], "script": [
+  return R"("manual": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
     {"campaign": 1}, {"until": "leader", "as": "first"}, {"until": "idle"},)" +
          steps + "]";
@@ -57,7 +57,7 @@ TEST_CASE("an impossible step is an error, not a violation by the core") {
                           "no held message matches this step: deliver request_vote"));
   CHECK(is_scenario_error(with_leader(R"({"hold_disk": 2}, {"finish": 2})"),
                           "no disk operation of n2 is pending"));
-  CHECK(is_scenario_error(with_leader(R"({"rot": 2, "entry": 9})"),
+  CHECK(is_scenario_error(with_leader(R"({"flip_bit": 2, "entry": 9})"),
                           "n2 has no durable entry 9 with a payload"));
   CHECK(is_scenario_error(with_leader(R"({"crash": 2}, {"campaign": 2})"),
                           "n2 is down: it has no election timeout"));
@@ -70,7 +70,7 @@ TEST_CASE("an impossible step is an error, not a violation by the core") {
 }
 
 TEST_CASE("a node that is told to stop goes down, and can be restarted") {
-  CHECK(passes(with_leader(R"({"by_hand": []},
+  CHECK(passes(with_leader(R"({"manual": []},
     {"propose": ["SET", "x", 1], "to": 1, "as": "w"}, {"until": "answered"},
     {"stop": 1}, {"until": {"role": {"1": "down"}}}, {"run": "3s"},
     {"expect": {"role": {"1": "down"}, "reply": {"w": "OK"}, "events_min": {"stepped_down": 1}}},
@@ -111,7 +111,7 @@ TEST_CASE("all nodes are started before the first step") {
 
 TEST_CASE("consecutive steps can finish one disk operation each") {
   CHECK(
-      passes(R"("by_hand": ["disks"], "script": [{"run": "10ms"}, {"finish": 1}, {"finish": 1}])"));
+      passes(R"("manual": ["disks"], "script": [{"run": "10ms"}, {"finish": 1}, {"finish": 1}])"));
 }
 
 TEST_CASE("a disk operation that has begun before the hold does not wait") {
@@ -125,24 +125,24 @@ TEST_CASE("a power cut takes what a dead process has left in the page cache") {
     {"propose": ["SET", "x", 1], "to": 1, "as": "w"}, {"until": {"last_index": {"2": 2}}},
     {"until": "idle"}, {"finish": 2, "operation": "write"}, {"until": "idle"},
     {"crash": 2}, {"power_cut": 2, "unsynced": "lost"}, {"release_disk": 2}, {"restart": 2},
-    {"until": {"role": {"2": "follower"}}}, {"expect": {"log": {"2": [1]}}}, {"by_hand": []})")));
+    {"until": {"role": {"2": "follower"}}}, {"expect": {"log": {"2": [1]}}}, {"manual": []})")));
 }
 
 TEST_CASE("messages that are no longer delivered manually arrive by themselves") {
-  CHECK(passes(R"("by_hand": ["timers", "messages"], "script": [
+  CHECK(passes(R"("manual": ["timers", "messages"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"campaign": 1},
-    {"hold": "append_entries", "link": "1->3"}, {"by_hand": ["timers"]},
+    {"hold": "append_entries", "link": "1->3"}, {"manual": ["timers"]},
     {"until": {"role": {"1": "leader"}, "commit": {"1": 1}}, "within": "1s"},
-    {"expect": {"last_index": {"3": 0}}}, {"release": "any"}, {"by_hand": []}])"));
+    {"expect": {"last_index": {"3": 0}}}, {"release": "any"}, {"manual": []}])"));
 }
 
 TEST_CASE("a leader that campaigns sends heartbeats, whatever else is due") {
   CHECK(passes(with_leader(R"({"propose": ["SET", "x", 1], "to": 1, "as": "w"},
     {"until": {"commit": {"1": 2, "2": 2, "3": 2}}}, {"until": "idle"},
-    {"by_hand": ["timers", "messages"]},
+    {"manual": ["timers", "messages"]},
     {"campaign": 1}, {"deliver": "append_entries", "link": "1->2"}, {"drop": "any", "all": true},
     {"campaign": 1}, {"deliver": "append_entries", "link": "1->2"}, {"drop": "any", "all": true},
-    {"campaign": 1}, {"deliver": "append_entries", "link": "1->2"}, {"by_hand": []})")));
+    {"campaign": 1}, {"deliver": "append_entries", "link": "1->2"}, {"manual": []})")));
 }
 
 TEST_CASE("a cluster whose clients think for a minute is healthy") {
@@ -156,7 +156,7 @@ TEST_CASE("a client can read data from the initial log") {
 }
 
 TEST_CASE("a message that a step delivers arrives before the next step") {
-  CHECK(passes(R"("by_hand": ["timers"], "script": [
+  CHECK(passes(R"("manual": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
     {"hold": "request_vote_reply"}, {"campaign": 1}, {"until": "idle"},
     {"expect": {"role": {"1": "candidate"}}},
@@ -207,7 +207,7 @@ TEST_CASE("a run does not end while a proposal has no answer") {
 }
 
 TEST_CASE("a vote that is requested twice is counted once") {
-  CHECK(passes(R"("by_hand": ["timers"], "script": [
+  CHECK(passes(R"("manual": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
     {"cut": ["1<->3"]}, {"hold": "request_vote", "link": "1->2"}, {"campaign": 1},
     {"until": {"role": {"1": "candidate"}}}, {"until": "idle"},
@@ -236,7 +236,7 @@ TEST_CASE("manual network and disk faults report what they cannot do") {
 
 TEST_CASE("a wiped node does not start, and the others continue without it") {
   CHECK(passes(with_leader(R"(
-    {"by_hand": []}, {"wipe": 3}, {"restart": 3}, {"run": "500ms"},
+    {"manual": []}, {"wipe": 3}, {"restart": 3}, {"run": "500ms"},
     {"expect": {"role": {"3": "down"}}},
     {"propose": ["SET", "x", 1], "to": 1, "as": "w"}, {"until": "answered"},
     {"expect": {"reply": {"w": "OK"}}})")));
@@ -248,22 +248,22 @@ TEST_CASE("a node refuses a page that reads wrong, and recovers when the page is
         R"({"misdirected_write": 3, "entry": 2, "other": 3})"}) {
     INFO(blemish);
     CHECK(passes(with_leader(R"(
-      {"by_hand": []}, {"propose": ["SET", "x", 1], "to": 1}, {"until": "answered"},
+      {"manual": []}, {"propose": ["SET", "x", 1], "to": 1}, {"until": "answered"},
       {"propose": ["SET", "x", 2], "to": 1}, {"until": "answered"},
       {"propose": ["SET", "x", 3], "to": 1}, {"until": {"commit_min": {"3": 4}}},)" +
                              blemish + R"(,
       {"crash": 3}, {"restart": 3}, {"run": "500ms"},
       {"expect": {"role": {"3": "refusing"}, "events_min": {"rot_found": 1}}},
-      {"mend": 3}, {"run": "5s"}, {"expect": {"role": {"3": "follower"}}})")));
+      {"clear_disk_faults": 3}, {"run": "5s"}, {"expect": {"role": {"3": "follower"}}})")));
   }
 }
 
 TEST_CASE("a node with a bad sector cannot start until the sector can be read again") {
   CHECK(passes(with_leader(R"(
-    {"by_hand": []}, {"propose": ["SET", "x", 1], "to": 1}, {"until": {"commit_min": {"3": 2}}},
+    {"manual": []}, {"propose": ["SET", "x", 1], "to": 1}, {"until": {"commit_min": {"3": 2}}},
     {"crash": 3}, {"bad_sector": 3, "entry": 2}, {"restart": 3}, {"run": "2s"},
     {"expect": {"events_max": {"rot_found": 0, "started": 3}}},
-    {"mend": 3}, {"run": "5s"}, {"expect": {"role": {"3": "follower"}}})")));
+    {"clear_disk_faults": 3}, {"run": "5s"}, {"expect": {"role": {"3": "follower"}}})")));
 }
 
 TEST_CASE("a node starts even if one of the two copies of its metadata is lost") {
@@ -289,20 +289,20 @@ TEST_CASE("a jammed link can release its messages in any order that a script may
 
 TEST_CASE("a cluster serves while its clocks drift and jump") {
   CHECK(passes(with_leader(R"(
-    {"by_hand": []}, {"drift": 1, "ppm": 50000}, {"drift": 2, "ppm": -50000},
+    {"manual": []}, {"drift": 1, "ppm": 50000}, {"drift": 2, "ppm": -50000},
     {"jump": 3, "ms": -10000}, {"run": "1s"}, {"propose": ["SET", "x", 1], "to": 1, "as": "w"},
     {"until": "answered"}, {"expect": {"reply": {"w": "OK"}}})")));
 }
 
 TEST_CASE("the reply to a leadership transfer counts as a check of the operator model") {
-  const RunResult result = run_of(R"("form": 2, "release": "current", "script": [
+  const RunResult result = run_of(R"("script": [
     {"until": "leader"}, {"run": "1s"}, {"transfer": 1}, {"run": "2s"}])");
   CHECK(outcomes_of(result.property_checks, WorldOptions{}, "")[Property{"operator_model"}.index] ==
         "held");
 }
 
 TEST_CASE("a scenario with a verdict passes only if it ends in that violation") {
-  const std::string lies = R"("script": [{"until": "leader", "as": "a"}, {"lie": "all"},
+  const std::string lies = R"("script": [{"until": "leader", "as": "a"}, {"ignore_syncs": "all"},
     {"propose": ["SET", "x", 1], "as": "w"}, {"until": "answered"},
     {"power_cut": "all", "unsynced": "lost"}, {"restart": "all"}, {"run": "1s"}])";
   const RunResult lost = run_of(lies);

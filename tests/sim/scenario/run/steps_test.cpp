@@ -15,13 +15,13 @@ std::string fault_of(const std::string& members) {
 
 /// n1 leads n2 and n3.
 std::string rested_leader(const std::string& steps) {
-  return R"("by_hand": ["timers"], "rest_after_steps": true, "script": [
+  return R"("manual": ["timers"], "quiesce_after_steps": true, "script": [
     {"campaign": 1}, {"until": "leader", "as": "first"},)" +
          steps + "]";
 }
 
 std::string refused_step(const std::string& step) {
-  const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
+  const auto scenario = parse(R"({"format": 3, "story": "s", "script": [)" + step + "]}");
   REQUIRE(!scenario);
   return describe("x.json", scenario.error());
 }
@@ -29,25 +29,25 @@ std::string refused_step(const std::string& step) {
 TEST_CASE("an optional step that finds nothing to act on is skipped") {
   CHECK(fault_of(rested_leader(R"({"deliver": "pre_vote"})")).ends_with("deliver pre_vote"));
   CHECK(fault_of(rested_leader(R"({"deliver": "pre_vote", "optional": true}, {"resume": 1,
-    "optional": true}, {"finish": 2, "optional": true}, {"by_hand": []})"))
+    "optional": true}, {"finish": 2, "optional": true}, {"manual": []})"))
             .empty());
   // An optional deferred fault need not fire. A later non-optional one still must.
   const std::string never = R"({"fail": 1, "operation": "unlink", "optional": true}, )";
-  CHECK(fault_of(rested_leader(never + R"({"by_hand": []})")).empty());
-  CHECK(fault_of(rested_leader(never + R"({"fail": 2, "operation": "unlink"}, {"by_hand": []})"))
+  CHECK(fault_of(rested_leader(never + R"({"manual": []})")).empty());
+  CHECK(fault_of(rested_leader(never + R"({"fail": 2, "operation": "unlink"}, {"manual": []})"))
             .find("this deferred fault was never triggered") != std::string::npos);
   CHECK(refused_step(R"({"run": "1s", "optional": true})") ==
         "x.json:1: $.script[0].optional: \"optional\" cannot be combined with \"run\"");
 }
 
 TEST_CASE("with rest_after_steps, all that follows from a step happens before the next one") {
-  const std::string steps = R"("by_hand": ["timers"], "heal": false, "script": [{"campaign": 1},
+  const std::string steps = R"("manual": ["timers"], "heal": false, "script": [{"campaign": 1},
     {"expect": {"role": {"1": "leader"}, "commit": {"1": 1}}}])";
   CHECK(!fault_of(steps).empty());
-  CHECK(fault_of(R"("rest_after_steps": true, )" + steps).empty());
+  CHECK(fault_of(R"("quiesce_after_steps": true, )" + steps).empty());
   // Unlike a recorded schedule, it has no steps that are skipped silently.
-  CHECK(!fault_of(R"("rest_after_steps": true, "script": [{"deliver": "pre_vote"}])").empty());
-  const Scenario scenario = scenario_of(R"("rest_after_steps": true, "heal": false)");
+  CHECK(!fault_of(R"("quiesce_after_steps": true, "script": [{"deliver": "pre_vote"}])").empty());
+  const Scenario scenario = scenario_of(R"("quiesce_after_steps": true, "heal": false)");
   const auto again = parse(write(scenario, run_options(scenario, 1), "{}"));
   REQUIRE(again.has_value());
   CHECK(again->quiesce_after_steps);
@@ -56,7 +56,7 @@ TEST_CASE("with rest_after_steps, all that follows from a step happens before th
 
 TEST_CASE("time can pass on one node alone") {
   // A minute passes on one node, so its election timeout passes, but that of no other.
-  CHECK(fault_of(R"("rest_after_steps": true, "heal": false, "by_hand": ["messages"], "script": [
+  CHECK(fault_of(R"("quiesce_after_steps": true, "heal": false, "manual": ["messages"], "script": [
     {"expect": {"elections_max": 0}}, {"advance": 2, "by": "1m"}, {"run": "1ms"},
     {"expect": {"role": {"1": "follower", "2": "pre_candidate", "3": "follower"}}}])")
             .empty());
@@ -69,11 +69,11 @@ TEST_CASE("a script can expect a role of several, another role, and bounds of a 
   CHECK(fault_of(rested_leader(R"({"expect": {
     "role": {"1": ["candidate", "leader"], "2": "follower"}, "role_not": {"2": ["leader", "down"]},
     "term_min": {"1": 1}, "term_max": {"1": 1}, "commit_max": {"1": 1}, "leaders": 1,
-    "follows": {"1": 0, "2": 1, "3": "first"}}}, {"expect": {"term_max": 1}}, {"by_hand": []})"))
+    "follows": {"1": 0, "2": 1, "3": "first"}}}, {"expect": {"term_max": 1}}, {"manual": []})"))
             .empty());
   const auto says = [](const std::string& expected, std::string_view what) {
     const std::string fault =
-        fault_of(rested_leader(R"({"expect": {)" + expected + R"(}}, {"by_hand": []})"));
+        fault_of(rested_leader(R"({"expect": {)" + expected + R"(}}, {"manual": []})"));
     INFO(fault);
     CHECK(fault.ends_with(what));
   };

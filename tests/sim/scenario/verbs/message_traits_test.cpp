@@ -9,11 +9,11 @@ namespace {
 
 /// Runs the manually scheduled `steps`. Returns the failure message, or an empty string.
 std::string fault_after(const std::string& steps) {
-  const RunResult result =
-      run(scenario_of(R"("rest_after_steps": true, "heal": false, "by_hand": ["timers", "messages"],
+  const RunResult result = run(
+      scenario_of(R"("quiesce_after_steps": true, "heal": false, "manual": ["timers", "messages"],
                          "script": [)" +
-                      steps + "]"),
-          1, nullptr);
+                  steps + "]"),
+      1, nullptr);
   return result.violation ? result.violation->sentence : std::string{};
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("append_entries is chosen by its entries, its last entry and its term"
 
 TEST_CASE("a filter that does not apply to the message type is rejected") {
   const auto line_for = [](const std::string& step) {
-    const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
+    const auto scenario = parse(R"({"format": 3, "story": "s", "script": [)" + step + "]}");
     REQUIRE(!scenario);
     return describe("x.json", scenario.error());
   };

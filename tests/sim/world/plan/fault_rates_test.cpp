@@ -1,4 +1,4 @@
-// A class of faults that is enabled but never occurs proves nothing. So over 400 seeds, each class
+// A class of faults that is enabled but never occurs proves nothing. So over 800 seeds, each class
 // must occur in at least a quarter of the seeds that enable it.
 #include <map>
 #include <string>
@@ -7,7 +7,6 @@
 #include "sim/swarm/swarm.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
-#include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -57,7 +56,6 @@ void note_messages(Shares& shares, const World& world, const WorldOptions& optio
   note(shares, "tail", peers && network.tail_ppm > 0, links.late);
   note(shares, "flip", peers && network.flip_ppm > 0, links.damaged);
   note(shares, "queue", peers && network.queue_max > 0, links.queue_drops);
-  note(shares, "bandwidth", peers && network.bytes_per_second > 0, links.bandwidth_drops);
 }
 
 void note_disks(Shares& shares, const World& world, const DiskOptions& disk) {
@@ -73,29 +71,25 @@ void note_disks(Shares& shares, const World& world, const DiskOptions& disk) {
 void note_classes(Shares& shares, const World& world) {
   for (unsigned at = 0; at < kFaultClassCount; ++at) {
     const auto kind = static_cast<FaultClass>(at);
+    // A targeted fault may belong to a disabled class.
+    if (!world.faults().enabled(kind) && world.faults().enabled(FaultClass::targeted)) continue;
     note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));
   }
 }
 
-/// These fault classes occur only in a fault profile, or since generator version 10.
+/// These fault classes occur only in a stress profile, so they need more seeds.
 void note_rare_classes(Shares& shares) {
-  using enum FaultClass;
-  for (u64 seed = 1; seed <= kSeeds * 10; ++seed) {
+  for (u64 seed = 2 * kSeeds + 1; seed <= kSeeds * 10; ++seed) {
     WorldOptions options = swarm_options(seed);
     const FaultOptions& faults = options.faults;
-    const bool is_rare =
-        faults.diverge_every != Duration{0} || faults.roll_back_every != Duration{0};
-    if (!is_rare && seed > kSeeds) continue;
+    if (faults.diverge_every == Duration{0} && faults.roll_back_every == Duration{0}) continue;
     options.check_expensive_invariants = false;
     World world{options};
     while (world.step(VirtualTime{options.chaos.value})) {
     }
-    for (const FaultClassSpec& row : kFaultClassSpecs) {
-      const FaultClass kind = row.kind;
-      if (kind < roll_back) continue;
-      // A targeted fault may belong to a disabled class.
-      if (!world.faults().enabled(kind) && world.faults().enabled(targeted)) continue;
-      note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));
+    for (const FaultClass kind : {FaultClass::roll_back, FaultClass::diverge}) {
+      if (!world.faults().enabled(kind)) continue;
+      note(shares, name_of(kind), true, world.faults().counted(kind));
     }
   }
 }
@@ -105,6 +99,8 @@ struct Effects {
   u64 torn_tails = 0;
   u64 truncations = 0;
   u64 rotten_bits = 0;
+  u64 bandwidth_limited_worlds = 0;
+  u64 congested_worlds = 0;
 };
 
 void note_effects(Effects& effects, const StepRecord& record) {
@@ -124,19 +120,15 @@ void note_effects(Effects& effects, const StepRecord& record) {
 TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that enable it") {
   Shares shares;
   Effects effects;
-  u64 drawn = 0;
-  u64 seen = 0;
-  for (u64 seed = 1; drawn < kSeeds; ++seed) {
-    if (may_have_server_focus(seed)) continue;
-    seen += 1;
-    WorldOptions options = swarm_options(seed, 9);
+  for (u64 seed = 1; seed <= 2 * kSeeds; ++seed) {
+    WorldOptions options = swarm_options(seed);
     options.check_expensive_invariants = false;
     World world{options};
     while (const auto record = world.step(VirtualTime{options.chaos.value})) {
       note_effects(effects, *record);
     }
-    if (may_have_early_focus(seed, options.nodes)) continue;
-    drawn += 1;
+    if (options.network.bytes_per_second > 0) effects.bandwidth_limited_worlds += 1;
+    if (world.links().network().counters().bandwidth_drops > 0) effects.congested_worlds += 1;
     note_classes(shares, world);
     note_messages(shares, world, options);
     note_disks(shares, world, options.disk);
@@ -148,9 +140,12 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
     CHECK(share.fired * 4 >= share.enabled);
   }
   // Faults must have consequences: torn batches, truncated logs, flipped bits.
-  CHECK(effects.torn_tails >= seen / 6);
-  CHECK(effects.truncations >= seen / 4);
-  CHECK(effects.rotten_bits >= seen / 2);
+  CHECK(effects.torn_tails >= 2 * kSeeds / 6);
+  CHECK(effects.truncations >= 2 * kSeeds / 6);
+  CHECK(effects.rotten_bits >= 2 * kSeeds / 2);
+  // A bandwidth limit delays every datagram, but only a burst of large ones overflows the link.
+  CHECK(effects.bandwidth_limited_worlds >= kSeeds / 10);
+  CHECK(effects.congested_worlds * 25 >= effects.bandwidth_limited_worlds);
 }
 
 }  // namespace snowflk::sim

@@ -64,7 +64,7 @@ TEST_CASE("a new class of faults does not change the others") {
   FaultOptions with_new = old;
   with_new.partial_partition_every = seconds(1);
   for (std::string& fault : drawn(9, with_new, FaultClass::wipe, 0)) {
-    if (!fault.starts_with("shape ")) found.push_back(std::move(fault));
+    if (!fault.starts_with("partial_partition ")) found.push_back(std::move(fault));
   }
   expected.resize(found.size());
   CHECK(found == expected);

@@ -100,12 +100,12 @@ function canCorrupt(
   return !/^(no-op|use )/.test(entriesAt(run, node, event, index, index)[0]?.command ?? '');
 }
 
-function rot(cursor: Cursor, state: NodeState, entry: number): Action {
+function flipBit(cursor: Cursor, state: NodeState, entry: number): Action {
   const note = `You flip a bit of entry ${entry} on n${state.node}'s disk. A restart reads it.`;
   return action(
     'Corrupt a byte',
     note,
-    { rot: state.node, entry },
+    { flip_bit: state.node, entry },
     canCorrupt(cursor, state, entry),
   );
 }
@@ -123,11 +123,11 @@ function onDisk(cursor: Cursor, state: NodeState): Action[] {
           { fill: node },
         ),
     work.includes('lies')
-      ? action('Make its disk honest', `The disk of n${node} syncs again.`, { honest: node })
+      ? action('Make its disk honest', `The disk of n${node} syncs again.`, { resume_syncs: node })
       : action('Let its disk lie', `The disk of n${node} lies: a sync makes nothing durable.`, {
-          lie: node,
+          ignore_syncs: node,
         }),
-    rot(cursor, state, entry),
+    flipBit(cursor, state, entry),
     action(
       'Take a snapshot',
       `You tell n${node} to take a snapshot.`,
@@ -226,7 +226,7 @@ export function actionsOn(
   const whole = cursor.run.head.play?.whole;
   if (!state) return [];
   if (subject.kind === 'link') return onLink(states, subject.node, subject.other);
-  if (subject.kind === 'entry') return whole ? [rot(cursor, state, subject.index)] : [];
+  if (subject.kind === 'entry') return whole ? [flipBit(cursor, state, subject.index)] : [];
   const hasLeases = states.some(({ lease }) => lease > 0);
   const groups = {
     Process: onProcess(state, hasLeases, skipsPreVote),

@@ -19,7 +19,7 @@ function withNode(scenario: Scenario, node: Scenario['node']): Scenario {
 }
 const withTimersHeld = (scenario: Scenario): Scenario => ({
   ...scenario,
-  script: [...scenario.script, { by_hand: ['timers'] }],
+  script: [...scenario.script, { manual: ['timers'] }],
 });
 
 const violationAt = (run: Run) =>

@@ -65,7 +65,7 @@ export class Controls {
     timers: this.toggle('Hold timers', (on) => [
       {
         note: on ? 'A timer fires only when you fire it.' : 'Timers fire by themselves.',
-        by_hand: this.manualControls(on, this.mark?.by_hand.includes('messages')),
+        manual: this.manualControls(on, this.mark?.by_hand.includes('messages')),
       },
     ]),
     messages: this.toggle('Hold messages', (on) => [
@@ -73,7 +73,7 @@ export class Controls {
         note: on
           ? 'New messages wait until you deliver them.'
           : 'Messages are delivered automatically.',
-        by_hand: this.manualControls(this.mark?.by_hand.includes('timers'), on),
+        manual: this.manualControls(this.mark?.by_hand.includes('timers'), on),
       },
       ...(on ? [] : [{ release: 'any', optional: true }]),
     ]),

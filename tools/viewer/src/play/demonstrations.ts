@@ -117,7 +117,7 @@ function lyingDisks(): Scenario {
   const script = [
     { note: 'The cluster elects a leader.', until: 'leader' },
     { run: '400ms' },
-    ...scene('All disks start to lie: a sync makes nothing durable.', { lie: 'all' }),
+    ...scene('All disks start to lie: a sync makes nothing durable.', { ignore_syncs: 'all' }),
     ...scene('The leader commits SET x 1.', { propose: ['SET', 'x', '1'] }),
     ...scene('The power fails everywhere.', { power_cut: 'all', unsynced: 'lost' }),
     ...scene('The nodes restart.', { restart: 'all' }),
@@ -140,6 +140,6 @@ export function demonstrationOf(code: string): Scenario | undefined {
   if (code === 'timer') return unstableLeader();
   if (!(code in SCRIPTS)) return undefined;
   const [nodes, scenes] = SCRIPTS[code];
-  const start = [{ by_hand: ['timers'] }, { run: '50ms' }];
+  const start = [{ manual: ['timers'] }, { run: '50ms' }];
   return { ...cluster(code, nodes, 1), script: [...start, ...scenes.flat()] };
 }

@@ -62,7 +62,7 @@ export function replayCommand(code: string, file: string): string {
 function headOf(code: string) {
   const program = programOf(code);
   const story = `A run of the playground. To repeat it: ${replayCommand(code, 'FILE')}`;
-  return { form: 2, story, ...(isExample(code) ? { program } : { release: 'current' }) };
+  return { format: 3, story, ...(isExample(code) ? { program } : {}) };
 }
 
 /** Ignores invalid JSON, because the simulator reports it with a better message. */
@@ -89,18 +89,22 @@ export function implementationIn(text: string): string {
   const mistake = mistakeIn(text);
   if (mistake !== undefined) return mistake || 'plain';
   const { node, script } = fileOf(text);
-  return script?.some((step) => step.lie === 'all') ? 'lies' : node?.leases ? 'leases' : 'core';
+  // Files and links of release 0.4 call the verb `lie`.
+  const lies = script?.some((step) => (step.ignore_syncs ?? step.lie) === 'all');
+  return lies ? 'lies' : node?.leases ? 'leases' : 'core';
 }
 
 /** A cluster that has just elected its first leader. */
 export function cluster(code: string, nodes: number, seed: number): Scenario {
   const whole = {
     segment_bytes: 1 << 18,
-    founders: nodes,
+    initial_members: nodes,
     leases: code === 'leases',
   };
   const lies =
-    code === 'lies' ? [{ note: 'All disks lie: a sync makes nothing durable.', lie: 'all' }] : [];
+    code === 'lies'
+      ? [{ note: 'All disks lie: a sync makes nothing durable.', ignore_syncs: 'all' }]
+      : [];
   return {
     ...headOf(code),
     ...(code in MISTAKES ? { waive: PREVENTIVE_RULES } : {}),

@@ -24,7 +24,7 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
   assert.equal(await page.locator('#ring g.held').count(), 2);
   await driver.onMessage('held', 'Deliver now');
   assert.equal(await page.locator('#ring g.held').count(), 1);
-  await page.click(`.log-row[data-node="${a}"] [data-index="2"]`);
+  await page.click(`.log-row[data-node="${a}"] [data-index="3"]`); // the SET
   await driver.choose('Corrupt a byte');
   assert.equal(await page.locator('#logs .entry.damaged').count(), 1);
   await driver.onNode(a, 'Power off', 'Restart');
@@ -56,7 +56,7 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
 
   const keys = (await save(driver)).script.flatMap(Object.keys);
   const verbs =
-    'propose intercept drop duplicate deliver rot power_cut restart pause resume fill ' +
+    'propose intercept drop duplicate deliver flip_bit power_cut restart pause resume fill ' +
     'free campaign cut heal change transfer crash chaos';
   for (const verb of verbs.split(' ')) assert(keys.includes(verb), verb);
   assert(!keys.includes('compact'));
@@ -203,6 +203,34 @@ test('`sim play` and a dropped file open the run that `sim run` has', async (t) 
   );
   await driver.drop(`\ufeff${text.replaceAll('\n', '\r\n')}`);
   assert.equal((await driver.outcome()).digest, digestOf('lock'));
+});
+
+test('links and files of release 0.4 open, and are saved in the current format', async (t) => {
+  const old = JSON.stringify({
+    form: 2,
+    story: 'A run of the playground.',
+    release: 'current',
+    nodes: 5,
+    node: { founders: 3 },
+    heal: false,
+    script: [{ until: 'leader' }, { lie: 'all' }, { by_hand: ['timers'] }, { run: '400ms' }],
+  });
+  const byLink = await play(t, `playground.html${linkOf(old)}`);
+  const byFile = await play(t);
+  await byFile.drop(old);
+  await byFile.settle();
+  for (const driver of [byLink, byFile]) {
+    const code = driver.page.getByLabel('What the nodes run', { exact: true });
+    assert.equal(await code.inputValue(), 'lies');
+    await driver.advance(3);
+    await driver.onNode(1, 'Make its disk honest');
+    const { format, node, script } = await save(driver);
+    assert.deepEqual([format, node.initial_members], [3, 3]);
+    const keys = script.flatMap(Object.keys);
+    for (const verb of ['ignore_syncs', 'manual', 'resume_syncs'])
+      assert(keys.includes(verb), verb);
+    assert.equal(runSaved().digest, (await driver.outcome()).digest);
+  }
 });
 
 test('a link or a file is escaped, is bounded, and cannot hang the page', async (t) => {

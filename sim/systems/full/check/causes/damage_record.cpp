@@ -38,16 +38,14 @@ bool may_have_unknown_directory(const World& world, NodeId node) {
   const bool awaits_admission =
       !host.has_started && (node.value > initial_member_count(world.options()) ||
                             world.membership().index() != LogIndex{});
-  // After an upgrade from a version without ids, a directory that never got a log counts as new.
-  const bool began_without_ids = !has_directory_ids(
-      protocol_version_at(world.options().node.minor, first_version(world.options())));
-  return awaits_admission || began_without_ids || host.may_have_other_directory();
+  return awaits_admission || host.may_have_other_directory();
 }
 
 bool may_have_run_older_version(const World& world) {
-  return first_version(world.options()) < 0 ||
-         std::ranges::any_of(
-             world.supervisor().hosts(), [](const Host& host) { return host.newest_version != 0; });
+  return std::ranges::any_of(world.supervisor().hosts(), [&](const Host& host) {
+    return std::min(host.version, initial_version(world.options(), host.id)) <
+           wire::kProtocolVersion;
+  });
 }
 
 void DamageRecord::observe(const StepView& view) {

@@ -81,10 +81,6 @@ std::optional<bool> explains_timeout(const Step& step, std::string_view text,
   return step.view.clock - request->arrived_at >= timeout;
 }
 
-bool any_node_has_run_older_version(const World& world) {
-  return world.options().node.minor < wire::kProtocolVersion || first_version(world.options()) < 0;
-}
-
 /// Whether the step's input is a follower's reply to a heartbeat of the node's current term. A
 /// follower that is too old for the leader's log does not count.
 bool received_heartbeat_reply(const StepView& view) {
@@ -149,8 +145,8 @@ bool ExplainedErrors::explains_error(const Step& step, std::string_view text,
            step.damage.states_may_differ(world) ||
            step.damage.may_have_lost_values(world, view.node);
   }
-  if (text == "ERR unknown command" || text.starts_with("ERR the leader is too old")) {
-    return any_node_has_run_older_version(world);
+  if (text.starts_with("ERR the leader is too old")) {
+    return may_have_run_older_version(world);
   }
   if (text.contains("no majority agrees on the time")) {
     return !leader.clocks.holds_for_majority(view);

@@ -54,11 +54,6 @@ Finding OnTime::check_expiry(const StepView& view, const NodeTimeline& timeline)
   const i64 late_ms = idle_time.value / milliseconds(1).value -
                       std::max<i64>(expiries.next().value - expiries.time().value, 0);
   if (late_ms <= kExpiryDelayMax.value / milliseconds(1).value) return std::nullopt;
-  // Without agreement on the time, log time stands still while the leader's wall clock is behind.
-  const node::Options& options = view.state->options();
-  if (!options.agrees_on_time || options.version < wire::ClockReading::kMinProtocolVersion) {
-    return std::nullopt;
-  }
   return make_step_violation(
       view, "on_time", fmt::format("is an idle leader, but a key's expiry is {} ms late", late_ms),
       "expiry");

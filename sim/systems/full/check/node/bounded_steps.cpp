@@ -63,7 +63,7 @@ Finding BoundedSteps::check_work_budgets(const StepView& view) {
   BudgetUsage& usage = budget_usage_[view.node.value - 1];
   if (view.received_frame.empty()) usage = {};
   const node::Options& options = view.state->options();
-  if (view.log == nullptr || options.version < 6) return std::nullopt;
+  if (view.log == nullptr) return std::nullopt;
   const char* limit_reached = nullptr;
   const auto account_applied_entry = [&](const node::Applied& applied) {
     if (usage.applied_bytes >= options.bounds.work_per_wake_max) {
@@ -84,7 +84,7 @@ Finding BoundedSteps::check_work_budgets(const StepView& view) {
 
 Finding check_read_budget(const History& history, const StepView& view,
                           const NodeTimeline& timeline) {
-  if (view.replies.size() < 2 || view.state->options().version < 6) return std::nullopt;
+  if (view.replies.size() < 2) return std::nullopt;
   u64 served_bytes = 0;  // A read costs at least the size of the value that it returns.
   for (const node::Reply& reply : view.replies) {
     const NodeTimeline::Request* request = timeline.request_of(reply);

@@ -22,11 +22,7 @@ void TimestampRateChecker::record_clock_jump(const StepView& view) {
 
 Finding TimestampRateChecker::observe(const StepView& view) {
   if (view.node.value <= kNodesMax) record_clock_jump(view);
-  if (!is_applicable_ || view.state == nullptr) return std::nullopt;
-  const node::Options& options = view.state->options();
-  is_applicable_ =
-      options.agrees_on_time && options.version >= wire::ClockReading::kMinProtocolVersion;
-  if (!is_applicable_) return view.skip("stamp_pace", SkipReason::older_release);
+  if (view.state == nullptr) return std::nullopt;
   constexpr i64 kRoundingMs = 3;
   const i64 now_ms = view.at.value / milliseconds(1).value;
   const i64 fastest_clock_ms = now_ms + now_ms * kDriftPpmMax / 1'000'000;
@@ -43,8 +39,8 @@ Finding TimestampRateChecker::observe(const StepView& view) {
   // If the configuration changed during this step, a majority of the previous one also counts.
   if (clock_state.term == view.term && view.raft->configuration_index() > clock_state.index) {
     const raft::Configured* previous = view.log->configured_at(clock_state.index);
-    const auto members =
-        previous != nullptr ? previous->configuration : raft::Configuration{options.voters};
+    const auto members = previous != nullptr ? previous->configuration
+                                             : raft::Configuration{view.state->options().voters};
     majority_ahead_ms_ =
         std::max(majority_ahead_ms_, members.majority_reached(wall_clock_ahead_ms_of));
   }

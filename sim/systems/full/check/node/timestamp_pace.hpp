@@ -1,6 +1,5 @@
 // Property "stamp_pace": entry timestamps advance at least as fast as the leader's monotonic clock,
-// and run no further ahead than a majority of the wall clocks ever have. Not checked unless all
-// nodes have `agrees_on_time` enabled.
+// and run no further ahead than a majority of the wall clocks ever have.
 #pragma once
 
 #include <array>
@@ -37,7 +36,6 @@ class TimestampRateChecker {
   Duration clock_jumps_;  // total of the scripted monotonic clock jumps
   i64 majority_ahead_ms_ = 0;
   i64 earliest_wall_time_ms_ = INT64_MAX;
-  bool is_applicable_ = true;
 };
 
 }  // namespace snowflk::sim

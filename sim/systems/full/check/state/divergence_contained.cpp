@@ -84,8 +84,7 @@ Finding DivergenceContained::check_restart(const Host& host, const StepView& vie
     return divergence_violation(view, "still suspects its state, though the operator trusts it");
   }
   if (!has_intact_files(host.disk) || host.may_have_other_directory() ||
-      host.has_wrong_member_list || !view.halt.empty() ||
-      !supports_consistency_checks(node.options())) {
+      host.has_wrong_member_list || !view.halt.empty()) {
     return std::nullopt;
   }
   if (member.durable.has_diverged && !node.directories().state_has_diverged()) {

@@ -62,7 +62,7 @@ void NoEarlyExpiry::observe(const StepView& view) {
 
 Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& options,
                              Duration clock_jumps, CheckedProperties& checked) const {
-  if (!has_expiring_keys_ || !options.agrees_on_time) return std::nullopt;
+  if (!has_expiring_keys_) return std::nullopt;
   constexpr i64 kToleranceMs = 10 + 5;  // documented tolerance plus rounding
   const i64 allowance_ms = kToleranceMs + 2 * majority_clock_error_ms_ +
                            max_drift_ms_over(options.heartbeat_interval * 80) +
@@ -83,10 +83,6 @@ Finding NoEarlyExpiry::check(const SessionlessRun& run, const NodeSettings& opti
     }
     const auto ttl = ttls.find(entry.payload_hash);
     if (ttl == ttls.end()) continue;
-    if (entry.version < wire::ClockProbe::kMinProtocolVersion) {
-      checked.skip("no_early_expiry", SkipReason::older_release);
-      continue;
-    }
     checked.note("no_early_expiry");
     // The tolerance also includes 1% of the TTL.
     const i64 ahead_ms = entry.time.value - fastest_clock_reading_ms(ttl->second.at) +

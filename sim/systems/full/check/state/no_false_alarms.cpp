@@ -12,8 +12,7 @@ namespace {
 /// node is then correctly told that its current directory is not the admitted one.
 bool directory_may_be_replaced(const Host& host, const StepView& view) {
   const auto kind = peek_kind(view.received_frame);
-  return host.may_have_other_directory() && (kind == wire::kFrameKindOf<wire::Directories> ||
-                                             kind == wire::kFrameKindOf<wire::Introduction>);
+  return host.may_have_other_directory() && kind == wire::kFrameKindOf<wire::Directories>;
 }
 
 /// Reading a hint file's backup copy indicates corruption only during recovery. A running node

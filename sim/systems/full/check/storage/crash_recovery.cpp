@@ -162,8 +162,7 @@ Finding probe_damaged_file(const World& world, const Host& host, u64 probe_seed,
                                        {probe_seed, kCorruptFileStage});
   };
   std::string failure = failure_after_restart();
-  if (failure.empty() && redundant_copy && supports_consistency_checks(host.node->options()) &&
-      isolated_node.run_background_work()) {
+  if (failure.empty() && redundant_copy && isolated_node.run_background_work()) {
     isolated_node.crash(CrashKind::machine, Unsynced::drawn);
     const std::string second_damage = damage_file(*redundant_copy, prng, disk);
     isolated_node.narrate(second_damage);
@@ -269,8 +268,7 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
     failure = describe_state_change(full_node(host), isolated_node.node());
   }
   if (failure.empty()) {
-    if (probe_seed % 3 == 2 && host.node->raft() != nullptr &&
-        host.node->options().records_log_end) {
+    if (probe_seed % 3 == 2 && host.node->raft() != nullptr) {
       return probe_damaged_range(world, host, probe_seed, expectations, trace);
     }
     const bool injects_damage = probe_seed % 3 == 1 && host.node->raft() != nullptr;

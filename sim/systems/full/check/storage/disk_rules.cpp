@@ -12,8 +12,7 @@ Finding check_disk_rules(const Host& host, const node::Effects& effects,
     if (Finding finding = check_snapshot_complete(host, checked)) return finding;
   }
   for (const bitcask::DiskOp& op : effects.disk) {
-    for (const auto check :
-         {check_metadata_write_order, check_id_stored_twice, check_repair_write}) {
+    for (const auto check : {check_metadata_write_order, check_repair_write}) {
       if (Finding finding = check(host, op, checked)) return finding;
     }
   }

@@ -63,32 +63,6 @@ Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
                           std::to_string(previous_meta->generation) + " was durable");
 }
 
-Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
-                              CheckedProperties& checked) {
-  const auto* write = std::get_if<bitcask::Write>(&op.action);
-  if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
-  const Disk& disk = host.disk;
-  const bitcask::FileId first{bitcask::FileKind::ids, 0};
-  const bitcask::FileId second{bitcask::FileKind::ids, 1};
-  if (host.node->raft() == nullptr || !node::supports_directory_ids(host.node->options())) {
-    return std::nullopt;
-  }
-  if (!has_intact_files(disk)) return checked.skip("id_stored_twice", SkipReason::damaged_disk);
-  if (host.node->options().first_version < kOldestProtocolVersion) checked.note("id_stored_twice");
-  if (disk.has(first) == disk.has(second)) return std::nullopt;
-  const auto ids = bitcask::decode_directory_ids(
-      disk.bytes_at(disk.has(first) ? first : second, 0, bitcask::kIdsFileBytes));
-  if (!ids || !ids->early) return std::nullopt;
-  // The simulator supplies the nodes' initial ids without storing them (see `read_ids()`).
-  if (full_node(host).directories().own() == bitcask::directory_id(host.id.value)) {
-    return std::nullopt;
-  }
-  return violation_of(
-      "id_stored_twice",
-      "node " + text_of(host.id) +
-          " participates with its directory id stored in only one file, expected two copies");
-}
-
 bool is_too_new_for(const Host& host, u16 version) {
   for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
     for (u64 slot = 0; slot < 2; ++slot) {

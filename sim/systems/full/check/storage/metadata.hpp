@@ -15,10 +15,6 @@ Finding check_metadata_write_order(const Host& host, const bitcask::DiskOp& op,
 /// Checks that a vote is durable before it is sent.
 Finding check_vote_is_durable(const Host& host, const StepView& view);
 
-/// Checks that an upgraded node has both directory id files before it persists a term or vote.
-Finding check_id_stored_twice(const Host& host, const bitcask::DiskOp& op,
-                              CheckedProperties& checked);
-
 /// Returns true if a binary with protocol `version` would reject the data directory as too new.
 bool is_too_new_for(const Host& host, u16 version);
 

@@ -97,12 +97,10 @@ bool damage_explains(const DiskDamage& damage, const bitcask::Corruption* corrup
          damage.file.number < corruption->file.number;
 }
 
-/// Since protocol version 5, a sole voter must keep serving its other keys when a value outside the
+/// A sole voter must keep serving its other keys when a value outside the
 /// log is corrupt. Returns true if it refuses instead.
 bool refuses_due_to_one_corrupt_value(const node::Node& node) {
-  if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
-    return false;
-  }
+  if (!node.members().is_only_voter(node.options().self)) return false;
   const bitcask::DamageScan* damage_scan = node.store().damage_scan();
   return damage_scan != nullptr && damage_scan->log_is_intact &&
          !damage_scan->corruption_is_in_log && node.store().corruption()->bytes != 0;
@@ -117,6 +115,20 @@ const bitcask::DamageScan* scan_after_file_removal(const Host& host) {
       corruption != nullptr && corruption->rule == bitcask::rules::kReadBackMismatch &&
       corruption->file.kind == FileKind::merged && !host.disk.has(corruption->file);
   return is_removed ? store.damage_scan() : nullptr;
+}
+
+Finding check_refusal(const World& world, NodeId node) {
+  if (!refuses(world, node) || !damage_explaining_refusal(world, node).empty()) return std::nullopt;
+  // With an intact log the node restarts soon; if not, the convergence check fails.
+  const bitcask::DamageScan* damage_scan = scan_after_file_removal(world.host(node));
+  if (damage_scan != nullptr && damage_scan->log_is_intact) return std::nullopt;
+  const bitcask::Corruption* corruption = full_node(world, node).store().corruption();
+  return violation_of(
+      "refusal_without_rot",
+      fmt::format("node {} reported corruption at a place where the simulator injected none: "
+                  "{} (seen at {})",
+                  node.value, refusal_reason(world, node), text_of(Instant{world.now().value})),
+      std::string{corruption == nullptr ? "metadata" : corruption->rule});
 }
 
 }  // namespace
@@ -164,22 +176,20 @@ bool diverges_from_majority(const World& world, NodeId node) {
   return corruption != nullptr && corruption->rule == bitcask::rules::kStateDiffers;
 }
 
+Finding check_failed_read_is_explained(const World& world, const StepView& view) {
+  if (!has_event<bitcask::CorruptionFound>(view.events) || !world.is_up(view.node))
+    return std::nullopt;
+  const bitcask::Corruption* corruption = full_node(world, view.node).store().corruption();
+  if (corruption == nullptr || corruption->rule != bitcask::rules::kReadBackMismatch)
+    return std::nullopt;
+  return check_refusal(world, view.node);
+}
+
 Finding find_unexplained_refusal(const World& world, bool states_may_differ) {
-  for (u32 id = 1; id <= world.size(); ++id) {
-    if (!refuses(world, NodeId{id}) || !damage_explaining_refusal(world, NodeId{id}).empty()) {
+  for (const NodeId node : world.nodes()) {
+    if (!refuses(world, node) || (diverges_from_majority(world, node) && states_may_differ))
       continue;
-    }
-    const bitcask::Corruption* corruption = full_node(world, NodeId{id}).store().corruption();
-    // With an intact log the node restarts soon; if not, the convergence check fails.
-    const bitcask::DamageScan* damage_scan = scan_after_file_removal(world.host(NodeId{id}));
-    if (damage_scan != nullptr && damage_scan->log_is_intact) continue;
-    if (diverges_from_majority(world, NodeId{id}) && states_may_differ) continue;
-    return violation_of(
-        "refusal_without_rot",
-        fmt::format("node {} reported corruption at a place where the simulator injected none: "
-                    "{} (seen at {})",
-                    id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
-        std::string{corruption == nullptr ? "metadata" : corruption->rule});
+    if (Finding finding = check_refusal(world, node)) return finding;
   }
   return std::nullopt;
 }

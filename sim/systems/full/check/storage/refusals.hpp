@@ -24,6 +24,10 @@ bool diverges_from_majority(const World& world, NodeId node);
 /// unjustified. REQUIRES: refuses(world, node).
 std::vector<DiskDamage> damage_explaining_refusal(const World& world, NodeId node);
 
+/// Reports a node that withdraws in this step over a failed read that no injected damage explains.
+/// A repair would hide that before the end of the run.
+Finding check_failed_read_is_explained(const World& world, const StepView& view);
+
 /// Reports a node whose refusal no injected damage explains.
 Finding find_unexplained_refusal(const World& world, bool states_may_differ);
 

@@ -44,7 +44,7 @@ std::vector<bitcask::FileId> unlisted_snapshot_files(const node::Node& node) {
 }  // namespace
 
 Finding RetentionLimits::observe(const StepView& view) {
-  if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
+  if (view.state == nullptr) return std::nullopt;
   const node::Node& node = *view.state;
   members_.resize(std::max<std::size_t>(members_.size(), view.node.value));
   Member& member = members_[view.node.value - 1];
@@ -113,7 +113,7 @@ Finding RetentionLimits::check_log(const StepView& view, const Member& member) {
   const node::Node& node = *view.state;
   if (node.options().compacts_on_request) return std::nullopt;
   // Until the node knows a leader, the log_kept_for_repairs rule may prevent any compaction.
-  if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
+  if (node.raft()->leader().nobody()) return std::nullopt;
   view.mark_property_checked("kept_for_others");
   if (node.store().sealed_segments() <= kRetainedSegmentsMax) return std::nullopt;
   const std::size_t applied = node.store().compactable_segments(view.applied, 0);

@@ -90,7 +90,7 @@ Finding check_hint_copy_fallback(const StepView& view, const Disk& disk) {
 }
 
 Finding SnapshotRules::observe(const StepView& view) {
-  if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
+  if (view.state == nullptr) return std::nullopt;
   const node::Node& node = *view.state;
   if (node.raft() == nullptr) return std::nullopt;
   for (const node::Send& send : view.sends) {
@@ -113,7 +113,6 @@ Finding SnapshotRules::observe(const StepView& view) {
 
 Finding SnapshotRules::check_snapshot_events(const StepView& view, RetentionState& retention) {
   const bitcask::Store& store = view.state->store();
-  const node::Options& options = view.state->options();
   bool snapshot_taken = false;
   for_each_event(
       view, [&](const node::Started&) { retention = {.floor = store.floor()}; },
@@ -131,8 +130,7 @@ Finding SnapshotRules::check_snapshot_events(const StepView& view, RetentionStat
             "counts more segments in its log than its manifest lists: {} counted, {} listed",
             store.sealed_segments() + 1, listed_log_segments));
   }
-  const bool must_keep_log =
-      options.repairs && view.state->members().ids().size() > 1 && !retention.may_drop_log;
+  const bool must_keep_log = view.state->members().ids().size() > 1 && !retention.may_drop_log;
   if (must_keep_log) view.mark_property_checked("log_kept_for_repairs");
   if (must_keep_log && store.floor() > retention.floor &&
       store.sealed_segments() < kSegmentsKeptForRepairs) {

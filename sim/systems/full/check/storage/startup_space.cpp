@@ -26,7 +26,7 @@ Finding check_space_for_startup(const StepView& view, const Disk& disk) {
   const node::Node& node = *view.state;
   const bitcask::Store& store = node.store();
   if (store.state() != bitcask::StoreState::opening || !store.lacks_space()) return std::nullopt;
-  if (!node.disk_is_idle() || !node.options().reserves) return std::nullopt;
+  if (!node.disk_is_idle()) return std::nullopt;
   if (disk.counters().failed_unlinks != 0) {
     return view.skip("space_for_startup", SkipReason::disk_errors);
   }
