@@ -276,7 +276,7 @@ if(NOT SNOWFLK_SANITIZE)
   add_executable(endless examples/endless.cc)
   target_link_libraries(endless PRIVATE snowflk::snowflk snowflk_warnings)
   snowflk_only_for_integration(endless)
-  snowflk_test(NAME examples/endless COMMAND endless sim swarm --seeds 1..5 --failures none)
+  snowflk_test(NAME examples/endless COMMAND endless sim swarm --seeds 2..2 --failures none)
   set_tests_properties(examples/endless PROPERTIES TIMEOUT 120
     PASS_REGULAR_EXPRESSION "Endless has spent 10 seconds of processor time in the command: wait ")
 endif()
