@@ -86,7 +86,7 @@ TEST_CASE("with the times of its reads, most runs are repeated input by input") 
   REQUIRE(scenario);
   u64 told = 0;
   u64 told_without = 0;
-  const u64 runs = snowflk::testing::iteration_count(5, 20, 20);
+  const u64 runs = snowflk::testing::iteration_count(10, 20, 20);
   for (u64 seed = 1; seed <= runs; ++seed) {
     if (is_told_whole(*scenario, seed, ReadScheduling::manual_scheduling)) told += 1;
     if (is_told_whole(*scenario, seed, ReadScheduling::automatic)) told_without += 1;
