@@ -72,8 +72,9 @@ void redeliver_during_partitions(u32 number, WorldOptions& options) {
   Prng prng = stream_of(number, 1, Stream::hunt);
   const Duration election = options.node.election_timeout_max;
   options = swarm::with_faults_disabled(options);
-  if (options.node.initial_members == 0)
+  if (options.node.initial_members == 0) {
     options.nodes = 3;  // Each partition then isolates one node.
+  }
   options.chaos = election * 10;
   NetworkOptions& network = options.network;
   network.straggler_ppm = static_cast<u32>(log_uniform(prng, kMillion / 2, kMillion));

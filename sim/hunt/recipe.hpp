@@ -60,7 +60,7 @@ struct Recipe {
 std::string print(const Recipe& recipe);
 /// The inverse of `print()`, but skips the generator version in a line of release 0.4, "g14".
 /// Returns nullopt for any other text.
-std::optional<Recipe> parse_recipe(std::string_view line);
+std::optional<Recipe> parse_recipe(std::string_view text);
 
 /// The kinds that can run `target` and are not named in `disabled_features`. The first is the main
 /// one.

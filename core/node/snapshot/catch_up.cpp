@@ -224,8 +224,9 @@ void CatchUp::on_follower_out_of_space(const Context& context, NodeId from,
 bool CatchUp::on_rebuild_request(const Context& context, const Membership& membership, NodeId from,
                                  const wire::Rebuild& request) {
   context.peers().set_rebuilding_until(from, context.now + context.options.election_timeout_max);
-  if (!context.is_leader() || !membership.can_compact(context.options, context.replica.applied()))
+  if (!context.is_leader() || !membership.can_compact(context.options, context.replica.applied())) {
     return false;
+  }
   if (request.members != wire::members_hash(context.options.voters)) return false;
   if (!context.members.has(from)) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};

@@ -148,8 +148,9 @@ std::string failure_message_of(const CompletedRun& run) {
 }
 
 std::string repro_command(const LoadedScenario& loaded, u64 seed) {
-  if (!loaded.trace.empty())
+  if (!loaded.trace.empty()) {
     return sim_command_line(loaded.target, "replay " + shell_quote(loaded.trace));
+  }
   if (loaded.name == "swarm") {
     std::string command = fmt::format("swarm --seeds {0}..{0}", seed);
     const sim::scenario::Scenario& scenario = loaded.scenario;

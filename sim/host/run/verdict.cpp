@@ -122,8 +122,9 @@ void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings)
 Assessment assess(const Evidence& evidence) {
   Assessment result;
   for (const auto& [kind, message] : evidence.warnings) {
-    if (kind == sim::scenario::kInconclusiveWarning)
+    if (kind == sim::scenario::kInconclusiveWarning) {
       return {.inconclusive = message, .warnings = {}};
+    }
     result.warnings.push_back(message);
   }
   if (evidence.runs == 0) return result;  // Results saved by older releases have no evidence.

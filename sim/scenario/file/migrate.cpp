@@ -101,8 +101,9 @@ void set_default(Value& file, std::string_view group, std::string_view key, Valu
   empty_object.kind = ValueKind::object;
   Value* object = file.find(group);
   if (object == nullptr) object = &file.set(group, empty_object);
-  if (object->kind == ValueKind::object && object->find(key) == nullptr)
+  if (object->kind == ValueKind::object && object->find(key) == nullptr) {
     object->set(key, std::move(value));
+  }
 }
 
 bool is_true(const Value* value) { return value != nullptr && value->boolean; }
@@ -193,8 +194,9 @@ std::optional<ParseError> migrate(Value& file, const AnyProtocol* user_code) {
   const bool is_recorded = is_true(file.find("recorded"));
   if (!is_swarm) spell_out_defaults(file, has_full_nodes);
   convert_versions(file);
-  if (form == 1 && !is_recorded && has_any_key(file, {"script", "start"}))
+  if (form == 1 && !is_recorded && has_any_key(file, {"script", "start"})) {
     file.set("lenient", boolean_value(true));
+  }
   // The disk operations and messages of full nodes have changed since the schedule was recorded.
   if (is_recorded && has_full_nodes) file.set("requires_all_steps", boolean_value(true));
   if (is_swarm && file.find("generator") != nullptr && file.find("seed") != nullptr) {

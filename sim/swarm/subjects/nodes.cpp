@@ -60,8 +60,9 @@ void draw_small_limits(GeneratorState& state) {
         row.field.member == &NodeBounds::merge_records_max ? 64 : std::max<u64>(row.least, 1);
     const u64 approximate_sqrt = u64{1} << (std::bit_width(row.shipped) / 2);
     const u64 most = std::min(row.shipped, 4 * std::max(least, approximate_sqrt));
-    if (prng.chance(probability))
+    if (prng.chance(probability)) {
       state.options.node.*row.field.member = log_uniform(prng, least, most);
+    }
   }
 }
 

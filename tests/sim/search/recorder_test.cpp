@@ -206,7 +206,7 @@ TEST_CASE("damaged ranges are recorded with their power cuts") {
 TEST_CASE("a crash leaves an operation in progress in the same state as when it was recorded") {
   const scenario::Scenario scenario = of_faults(R"("process_crash_every": "500ms")");
   u64 differ = 0;
-  for (u64 seed = 1; seed <= snowflk::testing::iteration_count(3, 6, 6); ++seed) {
+  for (u64 seed = 1; seed <= 6; ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(scenario, seed);
     CHECK(times.first == times.again);

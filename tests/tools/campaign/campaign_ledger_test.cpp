@@ -42,8 +42,8 @@ std::string find_partly_checked_worlds() {
 }
 
 const std::string& partly_checked_worlds() {
-  static const std::string flags = find_partly_checked_worlds();
-  return flags;
+  static const std::string kFlags = find_partly_checked_worlds();
+  return kFlags;
 }
 
 std::string campaign_named(const std::string& name) {

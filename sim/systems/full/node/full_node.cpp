@@ -48,8 +48,9 @@ void FullNode::complete_view(StepView& view) const {
 
 bool FullNode::accepts_frame(NodeId from) const {
   // A peer must send its directory id before any other frame.
-  if (options().always_sends_handshake && node_.directories().announced_id_of(from) == 0)
+  if (options().always_sends_handshake && node_.directories().announced_id_of(from) == 0) {
     return false;
+  }
   return !ignores(from);
 }
 

@@ -177,18 +177,21 @@ bool diverges_from_majority(const World& world, NodeId node) {
 }
 
 Finding check_failed_read_is_explained(const World& world, const StepView& view) {
-  if (!has_event<bitcask::CorruptionFound>(view.events) || !world.is_up(view.node))
+  if (!has_event<bitcask::CorruptionFound>(view.events) || !world.is_up(view.node)) {
     return std::nullopt;
+  }
   const bitcask::Corruption* corruption = full_node(world, view.node).store().corruption();
-  if (corruption == nullptr || corruption->rule != bitcask::rules::kReadBackMismatch)
+  if (corruption == nullptr || corruption->rule != bitcask::rules::kReadBackMismatch) {
     return std::nullopt;
+  }
   return check_refusal(world, view.node);
 }
 
 Finding find_unexplained_refusal(const World& world, bool states_may_differ) {
   for (const NodeId node : world.nodes()) {
-    if (!refuses(world, node) || (diverges_from_majority(world, node) && states_may_differ))
+    if (!refuses(world, node) || (diverges_from_majority(world, node) && states_may_differ)) {
       continue;
+    }
     if (Finding finding = check_refusal(world, node)) return finding;
   }
   return std::nullopt;
