@@ -98,7 +98,7 @@ TEST_CASE("silent connections at the peer port keep no member out") {
     silent.emplace_back(both.ports[0]);
   }
   CHECK(both.link());
-  CHECK(silent.front().receive());
+  CHECK(both.run_until([&] { return silent.front().receive(); }));
 }
 
 }  // namespace
