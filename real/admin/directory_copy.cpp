@@ -185,7 +185,7 @@ class Copier {
     const u64 end = segment_ends_.contains(file) ? segment_ends_[file] : size;
     if (!perform(bitcask::Create{.file = file, .size = size})) return;
     const bool read = source_.directory.read_range(file, 0, end, [&](u64 offset, Bytes bytes) {
-      return bitcask::all_zero(bytes) ||
+      return all_zero(bytes) ||
              perform(bitcask::Write{.file = file, .offset = offset, .bytes = bytes});
     });
     if (!read) record_source_error(AdminError::io, "cannot read " + file_name(file));
@@ -273,7 +273,7 @@ class Copier {
   }
 
   void append_hint(u64 number, std::vector<std::byte>& bytes, bitcask::Manifest& manifest) {
-    bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
+    bytes.resize(align_up(bytes.size(), bitcask::kBlockBytes));
     write_file({bitcask::FileKind::hint, number}, bytes);
     manifest.hints.push_back({.number = number, .bytes = bytes.size()});
     stats_.files += 1;

@@ -16,6 +16,13 @@ class Polymorphic {
   Polymorphic(const Polymorphic&) = default;
 };
 
+/// The one object of a class without state.
+template <class T>
+const T* instance_of() {
+  static const T kInstance{};
+  return &kInstance;
+}
+
 template <class T>
 class Cloned {
  public:

@@ -3,19 +3,16 @@
 #pragma once
 
 #include "sim/base/options.hpp"
-#include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim::with {
 
 using O = const WorldOptions&;
 inline bool is_enabled(Duration interval) { return interval != Duration{0}; }
 inline bool any(O) { return true; }
-inline bool type(O world) { return kv::service_of(world.type).type() != nullptr; }
-inline bool kv_store(O world) { return !type(world); }
-inline bool user_invariant(O world) {
-  return type(world) && kv::service_of(world.type).type()->has_check();
-}
-inline bool type_versions(O world) { return world.type->newest_version() > 1; }
+inline bool kv_store(O world) { return world.type == &built_in_state_machine(); }
+inline bool type(O world) { return !kv_store(world); }
+bool user_invariant(O world);
+bool type_versions(O world);
 inline bool stickiness(O world) { return world.node.leader_stickiness; }
 inline bool forged_messages(O world) { return world.network.forged_message_ppm != 0; }
 inline bool bit_flips(O world) { return world.network.flip_ppm != 0; }

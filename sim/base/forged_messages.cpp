@@ -1,8 +1,5 @@
 #include "sim/base/forged_messages.hpp"
 
-#include "core/node/membership/member_directories.hpp"
-#include "core/node/membership/versions.hpp"
-#include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
@@ -71,23 +68,6 @@ std::optional<raft::Contradiction> expected_rejection(ForgedMessage kind) {
     case ForgedMessage::leaps_in_terms: return raft::Contradiction::leaps_in_terms;
   }
   return std::nullopt;
-}
-
-bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
-                   Bytes original_frame, std::vector<std::byte>& frame) {
-  if (receiver.raft() == nullptr) return false;
-  if (receiver.directories().refuses(from) || receiver.versions().refuses(from)) return false;
-  // The receiver will reject a frame with an outdated protocol version before Raft sees it.
-  if (wire::frame_protocol_version(original_frame) < receiver.versions().needed()) return false;
-  const bool awaits_handshake = receiver.options().always_sends_handshake &&
-                                receiver.directories().announced_id_of(from) == 0;
-  // The receiver ignores Raft messages until the handshake completes.
-  if (awaits_handshake && expected_rejection(kind)) return false;
-  // A node that is out of space ignores new entries, so it would not detect the conflict.
-  const bool needs_space = kind == ForgedMessage::lacks_a_committed_entry;
-  if (needs_space && (receiver.is_full() || !receiver.store().can_append(0))) return false;
-  return forge_message(kind, receiver.raft(), receiver.options().version, from, original_frame,
-                       frame);
 }
 
 bool forge_message(ForgedMessage kind, const Raft* raft, u16 receiver_version, NodeId from,

@@ -13,10 +13,6 @@
 #include "core/base/types.hpp"
 #include "core/raft/raft.hpp"
 
-namespace snowflk::node {
-class Node;
-}
-
 namespace snowflk::sim {
 
 enum class ForgedMessage : u8 {
@@ -42,11 +38,7 @@ inline constexpr auto kForgedMessageNames = [] {
 std::optional<raft::Contradiction> expected_rejection(ForgedMessage kind);
 
 /// Writes a forged replacement for `original_frame` into `frame`. Returns false if the receiver's
-/// current state allows no forged message of this kind.
-bool forge_message(ForgedMessage kind, const node::Node& receiver, NodeId from,
-                   Bytes original_frame, std::vector<std::byte>& frame);
-/// Overload for a Raft without storage limits. `receiver_version` is the receiver's protocol
-/// version.
+/// current state allows no forged message of this kind. `receiver_version` is its protocol version.
 bool forge_message(ForgedMessage kind, const raft::Raft* raft, u16 receiver_version, NodeId from,
                    Bytes original_frame, std::vector<std::byte>& frame);
 

@@ -4,6 +4,8 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/base/text/command_text.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -112,6 +114,15 @@ void History::words(const Operation& operation, std::vector<std::string_view>& o
 
 std::string_view History::reply(const Operation& operation) const {
   return {bytes_at(operation.reply_offset), operation.reply_size};
+}
+
+std::string format_operation_command(const History& history, const Operation& operation) {
+  std::string text;
+  for (u32 at = 0; at < operation.word_count; ++at) {
+    if (!text.empty()) text += ' ';
+    append_value(text, history.word(operation, at));
+  }
+  return text;
 }
 
 }  // namespace snowflk::sim

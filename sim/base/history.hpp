@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -91,5 +92,8 @@ class History {
   u64 events_ = 0;
   SNOWFLK_STATE(operations_, full_chunks_, last_history_chunk_, events_);
 };
+
+/// A client's command, "SET x 1"; long values are shortened.
+std::string format_operation_command(const History& history, const Operation& operation);
 
 }  // namespace snowflk::sim

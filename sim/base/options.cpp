@@ -3,7 +3,7 @@
 
 #include <type_traits>
 
-#include "core/node/api/options.hpp"
+#include "core/kv/service.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/system.hpp"
 #include "sim/base/text/configuration_text.hpp"
@@ -196,13 +196,15 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.faults.corruptible_nodes_max > options.nodes) {
     return "corruptible_nodes_max exceeds the number of nodes";
   }
-  if (options.faults.permanent_faults_max > options.system->permanent_faults_max(options.nodes)) {
+  if (options.faults.permanent_faults_max >
+      options.system->faults->permanent_faults_max(options.nodes)) {
     return "permanent_faults_max keeps so many nodes faulty that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes exceeds the number of nodes";
-  if (auto error = options.system->unsupported_option(options)) return error;
+  if (auto error = options.system->worlds->unsupported_option(options)) return error;
   for (const FaultClassSpec& spec : kFaultClassSpecs) {
-    if (options.faults.*spec.every == Duration{0} || options.system->supports(spec.kind)) continue;
+    if (options.faults.*spec.every == Duration{0} || options.system->faults->supports(spec.kind))
+      continue;
     return "the system under test does not support the fault " + std::string{name_of(spec.kind)};
   }
   if (auto error = validate_network_options(options.network)) return error;
@@ -211,7 +213,15 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (auto error = validate_workload_options(options.workload)) return error;
   if (auto error = validate_starting_logs(options)) return error;
   if (auto error = validate_members_and_versions(options)) return error;
-  return node::invalid(node_options(options, NodeId{1}));
+  return options.system->nodes->settings_error(options);
+}
+
+const machine::Type& built_in_state_machine() { return kv::key_value_type(); }
+
+std::vector<NodeId> initial_members(const WorldOptions& options) {
+  std::vector<NodeId> members;
+  for (u32 id = 1; id <= initial_member_count(options); ++id) members.push_back(NodeId{id});
+  return members;
 }
 
 u16 lowest_initial_version(const WorldOptions& options) {
@@ -224,37 +234,6 @@ DiskOptions disk_options(const WorldOptions& options, NodeId self) {
   if (disk.weak_capacity_bytes != 0) disk.capacity_bytes = disk.weak_capacity_bytes;
   disk.write_mean = disk.write_mean + disk.weak_delay;
   return disk;
-}
-
-node::Options node_options(const WorldOptions& options, NodeId self) {
-  node::Options result;
-  result.type = options.type;
-  result.cluster = ClusterId{kSimulatedClusterId};
-  result.self = self;
-  for (u32 id = 1; id <= initial_member_count(options); ++id) result.voters.push_back(NodeId{id});
-  result.joins = self.value > initial_member_count(options);
-  result.bootstrap = true;
-  result.election_timeout_min = options.node.election_timeout_min;
-  result.election_timeout_max = options.node.election_timeout_max;
-  result.heartbeat_interval = options.node.heartbeat_interval;
-  result.park_timeout = options.node.park_timeout;
-  result.request_timeout = options.node.request_timeout;
-  result.segment_bytes = options.node.segment_bytes;
-  result.batch_bytes_max = options.node.batch_bytes_max;
-  result.value_cache_bytes = options.node.value_cache_bytes;
-  result.bounds = static_cast<const NodeBounds&>(options.node);
-  result.version = initial_version(options, self);
-  result.always_sends_handshake = options.node.bootstraps || members_may_change(options);
-  if (!options.node.bootstraps) result.first_version = lowest_initial_version(options);
-  result.check_quorum = options.node.check_quorum;
-  result.leader_stickiness = options.node.leader_stickiness;
-  result.joint_changes = options.node.joint_changes;
-  result.leases = options.node.leases;
-  result.drift_ppm_max = options.node.lease_drift_ppm;
-  result.compacts_on_request = options.node.compacts_on_request;
-  result.scrub_interval = options.node.scrub_interval;
-  result.check_expensive_invariants = options.check_expensive_invariants;
-  return result;
 }
 
 }  // namespace snowflk::sim

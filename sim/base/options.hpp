@@ -12,16 +12,19 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
-#include "core/kv/service.hpp"
-#include "core/node/api/options.hpp"
+#include "core/wire/frame.hpp"
 #include "sim/base/fault_classes.hpp"
 #include "sim/base/scope.hpp"
 
 namespace snowflk {
 struct AnyProtocol;
+namespace machine {
+class Type;
 }
+}  // namespace snowflk
 
 namespace snowflk::sim {
 
@@ -338,14 +341,16 @@ struct StartingLog {
   std::map<u64, std::string> members{};
 };
 
-class System;
+struct System;
 /// The default system under test: the full snowflk node with its storage engine.
 const System& full_system();
+/// The key-value store.
+const machine::Type& built_in_state_machine();
 
 struct WorldOptions {
   static constexpr std::string_view kName = "world";
-  const machine::Type* type = &kv::key_value_type();  // state machine; not serialized
-  const System* system = &full_system();              // system under test; not serialized
+  const machine::Type* type = &built_in_state_machine();  // state machine; not serialized
+  const System* system = &full_system();                  // system under test; not serialized
   const AnyProtocol* user_code = nullptr;  // the user's Raft or store that the system runs
   Scope scope;                             // not serialized
   u64 seed = 1;
@@ -385,13 +390,13 @@ std::optional<std::string> starting_log_conflict(const WorldOptions& options);
 /// The cluster id of every simulated cluster.
 inline constexpr u64 kSimulatedClusterId = 0x736e6f77666c6bULL;
 
-/// Derives the options of node `self`. REQUIRES: 1 <= self <= nodes.
-node::Options node_options(const WorldOptions& options, NodeId self);
-
 /// How many nodes are members at the start.
 inline u32 initial_member_count(const WorldOptions& options) {
   return options.node.initial_members == 0 ? options.nodes : options.node.initial_members;
 }
+
+/// Their ids.
+std::vector<NodeId> initial_members(const WorldOptions& options);
 
 inline bool members_may_change(const WorldOptions& options) {
   return options.node.initial_members != 0 || options.faults.membership_change_every != Duration{0};

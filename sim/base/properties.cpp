@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "core/kv/service.hpp"
+#include "snowflk/any_machine.hpp"
+
 namespace snowflk::sim {
 
 Violation violation_of(ViolatedProperty property, std::string message, std::string_view rule) {
@@ -32,5 +35,11 @@ std::string waivable_properties() {
   }
   return names;
 }
+
+bool with::user_invariant(O world) {
+  return type(world) && kv::service_of(world.type).type()->has_check();
+}
+
+bool with::type_versions(O world) { return world.type->newest_version() > 1; }
 
 }  // namespace snowflk::sim

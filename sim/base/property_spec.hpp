@@ -22,7 +22,7 @@ inline constexpr u32 kNotQuiescentReasons = skip_reason_mask(
     SkipReason::beyond_bounds, SkipReason::members_missing, SkipReason::not_at_rest,
     SkipReason::tampered, SkipReason::no_majority, SkipReason::damaged_disk);
 
-/// Which systems are checked for a property (System::has_properties()).
+/// Which systems are checked for a property (SystemTraits::property_families).
 enum class PropertyFamily : u8 {
   any,
   raft,

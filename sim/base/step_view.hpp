@@ -15,6 +15,7 @@
 #include "core/raft/raft.hpp"
 #include "sim/base/checked_properties.hpp"
 #include "sim/base/forged_messages.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/base/step_events.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/base/violation.hpp"
@@ -53,14 +54,16 @@ struct StepView {
   bool undisturbed = false;  // no crash so far, and no active partition or PCT scheduling
   bool started_on_new_directory =
       false;  // the node's latest start was its first on a new data directory
-  bool disk_read_in_flight = false;   // a disk read is in flight
-  bool writes_pending = false;        // for a user's Raft: a write is in flight
-  bool deadline_still_due = false;    // a timer fired, and the new deadline is already due
-  std::optional<u64> task;            // with `deadline_still_due`: identifies the background task
-  u64 task_steps_max = 0;             // the maximum number of steps for `task`
-  const raft::Log* log = nullptr;     // null until the node runs
-  const raft::Raft* raft = nullptr;   // null until the node runs, and for a user's Raft
-  const node::Node* state = nullptr;  // set only for full nodes
+  bool disk_read_in_flight = false;    // a disk read is in flight
+  bool writes_pending = false;         // for a user's Raft: a write is in flight
+  bool deadline_still_due = false;     // a timer fired, and the new deadline is already due
+  std::optional<u64> task;             // with `deadline_still_due`: identifies the background task
+  u64 task_steps_max = 0;              // the maximum number of steps for `task`
+  const raft::Log* log = nullptr;      // null until the node runs
+  const raft::Raft* raft = nullptr;    // null until the node runs, and for a user's Raft
+  bool changes_single_voters = false;  // A change of one voter needs no joint configuration.
+  const ReplicaState* replica = instance_of<ReplicaState>();
+  const node::Node* state = nullptr;     // set only for full nodes, and read only in sim/systems
   CheckedProperties* checked = nullptr;  // null if property coverage is not recorded
 
   void mark_property_checked(Property property) const {

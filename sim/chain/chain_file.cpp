@@ -1,6 +1,7 @@
 #include "sim/chain/chain_file.hpp"
 
 #include "core/trace/json.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/world/state.hpp"
 
 namespace snowflk::sim::chain {
@@ -28,8 +29,8 @@ void Writer::checkpoint(const World& world) {
   json.begin_object()
       .member("i", world.counters().events)
       .member("t", world.now().value)
-      .member("d", trace_file::print(world.digest()))
-      .member("state", trace_file::print(state::digest_of(world)))
+      .member("d", digest_text(world.digest()))
+      .member("state", digest_text(state::digest_of(world)))
       .end_object();
   *out_ += '\n';
 }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
+#include "sim/base/system.hpp"
 #include "sim/clients/not_done.hpp"
 
 namespace snowflk::sim {
@@ -22,36 +22,23 @@ Outcome outcome_of(const machine::ReplyView& reply) {
   return Outcome::unknown;
 }
 
-std::expected<void, kv::CommandError> encode(const kv::Service& service,
-                                             std::span<const std::string_view> words,
-                                             std::vector<std::byte>& out) {
-  std::vector<Bytes> args;
-  args.reserve(words.size());
-  for (const std::string_view word : words) args.push_back(as_bytes(word));
-  return service.encode(args, out);
-}
-
-bool is_read(const kv::Service& service, std::string_view name) {
-  return (service.commands().find(as_bytes(name))->flags & kv::kReadOnly) != 0;
-}
-
-bool can_be_sent(const kv::Service& service, const std::vector<std::string>& words) {
+bool can_be_sent(const Workload& workload, const std::vector<std::string>& words) {
   std::vector<std::byte> command;
-  return encode(service, std::vector<std::string_view>(words.begin(), words.end()), command)
+  return workload.encode(std::vector<std::string_view>(words.begin(), words.end()), command)
       .has_value();
 }
 
 }  // namespace
 
 Clients::Clients(const WorldOptions& world)
-    : service_(&kv::service_of(world.type)),
-      seed_(world.seed),
+    : seed_(world.seed),
       nodes_(world.nodes),
       options_(world.workload),
       network_(world.network),
-      workload_(world.workload, service_->type(), world.system->commands(world), world.node),
+      workload_(world.system->make_workload(world)),
       operations_left_(world.workload.operations) {
-  if (!world.system->has_client_latency()) network_.delay_min = network_.delay_mean = Duration{0};
+  if (!world.system->traits.has_client_latency)
+    network_.delay_min = network_.delay_mean = Duration{0};
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
 
@@ -124,7 +111,7 @@ void Clients::wake_writers(Schedule& schedule) {
 
 void Clients::begin_final_reads(Duration time_budget, Schedule& schedule) {
   const auto reads_per_client =
-      static_cast<i64>(workload_.final_reads() / std::max(1U, options_.clients)) + 1;
+      static_cast<i64>(workload_->final_reads() / std::max(1U, options_.clients)) + 1;
   options_.think_mean = std::min(options_.think_mean, time_budget / (reads_per_client * 8));
   final_reads_started_ = true;
   next_final_read_ = 0;
@@ -150,8 +137,8 @@ bool Clients::done() const {
 bool Clients::draw_pipelined_command(Client& client, u32 number, const AnyMachine* user_state) {
   client.pipeline_remaining -= 1;
   if (client.connection == 0 || operations_left_ == 0) return false;
-  workload_.draw(number, client.commands, client.values, words_, user_state);
-  if (is_read(*service_, words_[0]) != client.reads) return false;
+  workload_->draw(number, client.commands, client.values, words_, user_state);
+  if (workload_->is_read(words_[0]) != client.reads) return false;
   operations_left_ -= 1;
   return true;
 }
@@ -179,22 +166,22 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* user_stat
     }
   } else if (operations_left_ > 0) {
     operations_left_ -= 1;
-    workload_.draw(number, client.commands, client.values, words_, user_state);
+    workload_->draw(number, client.commands, client.values, words_, user_state);
     if (uses_session(number)) {
       const bool wraps_in_session =
-          !is_read(*service_, words_[0]) ||
+          !workload_->is_read(words_[0]) ||
           (words_[0] == "GET" && chance_ppm(client.values, options_.edge_ppm));
-      if (wraps_in_session && can_be_sent(*service_, words_)) {
+      if (wraps_in_session && can_be_sent(*workload_, words_)) {
         client.session.wrap(words_);
       }
     } else if (options_.pipeline > 1) {
       client.pipeline_remaining = static_cast<u32>(client.values.below(options_.pipeline));
-      client.reads = is_read(*service_, words_[0]);
+      client.reads = workload_->is_read(words_[0]);
     }
     maybe_switch_node(client, number, schedule, event);
   } else if (has_final_read()) {
     is_final_read = true;
-    next_final_read_ = workload_.draw_final_read(next_final_read_, words_, user_state);
+    next_final_read_ = workload_->draw_final_read(next_final_read_, words_, user_state);
     maybe_switch_node(client, number, schedule, event);
   } else {
     return std::nullopt;
@@ -293,10 +280,10 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
   const u64 slot = client_messages_.take();
   ClientMessage& client_message = client_messages_[slot];
   client_message.bytes.clear();
-  const auto encoded = encode(*service_, words, client_message.bytes);
+  const auto encoded = workload_->encode(words, client_message.bytes);
   if (!encoded) {
     release(slot);
-    const std::string answer = "-" + encoded.error().text + "\r\n";
+    const std::string answer = "-" + encoded.error() + "\r\n";
     history_.complete(operation, to_history_instant(schedule.now()), Outcome::ok, answer);
     return operation;
   }
@@ -331,7 +318,7 @@ Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
   SNOWFLK_ASSERT(ended == 1);
   history_.complete(operation, to_history_instant(schedule.now()), outcome, reply);
   if (outcome == Outcome::ok) answered_operations_ += 1;
-  workload_.answered(client_id, history_, history_.operation(operation));
+  workload_->answered(client_id, history_, history_.operation(operation));
   client.session.ended(outcome, reply, client.values);
   if (chance_ppm(client.values, options_.edge_ppm / 8)) client.session.close();
   schedule_next_if_idle(client_id, schedule, event);
@@ -359,8 +346,9 @@ std::optional<Returned> Clients::on_reply_arrived(u64 slot, Schedule& schedule, 
     SNOWFLK_ASSERT(written);
   }
   const u32 number = connection.client;
-  if (outcome == Outcome::ok && workload_.uses_registers()) last_replying_node_ = connection.node;
-  if (outcome == Outcome::failed && workload_.uses_registers()) {
+  if (outcome == Outcome::ok && workload_->follows_redirects())
+    last_replying_node_ = connection.node;
+  if (outcome == Outcome::failed && workload_->follows_redirects()) {
     follow_redirect(redirect_target(as_text(client_message.bytes)), number, schedule, event);
   }
   release(slot);

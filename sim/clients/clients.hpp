@@ -27,7 +27,6 @@ namespace snowflk::sim {
 
 class Clients {
  public:
-  Clients() = default;
   explicit Clients(const WorldOptions& world);
 
   // ---- The workload --------------------------------------------------------------------------
@@ -122,7 +121,6 @@ class Clients {
 
   [[nodiscard]] NodeId node_of(u64 connection) const { return connections_[connection - 1].node; }
   [[nodiscard]] const History& history() const { return history_; }
-  [[nodiscard]] const Workload& workload() const { return workload_; }
   [[nodiscard]] u64 answered() const { return answered_operations_; }
   /// For a user's store, the node that sent the last successful reply. Otherwise unset.
   [[nodiscard]] NodeId last_replying_node() const { return last_replying_node_; }
@@ -184,7 +182,7 @@ class Clients {
   void follow_redirect(NodeId redirect_node, u32 number, Schedule& schedule, EventId cause);
   u64 connect(u32 client, NodeId node);
   bool has_final_read() const {
-    return final_reads_started_ && next_final_read_ < workload_.final_reads() &&
+    return final_reads_started_ && next_final_read_ < workload_->final_reads() &&
            options_.clients > 0;
   }
   bool draw_pipelined_command(Client& client, u32 number, const AnyMachine* user_state);
@@ -198,12 +196,11 @@ class Clients {
   void notify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
   void renotify_connection_lost(u64 connection_id, Schedule& schedule, EventId cause);
 
-  const kv::Service* service_ = nullptr;
   u64 seed_ = 0;
   u32 nodes_ = 0;
   WorkloadOptions options_;
   NetworkOptions network_;
-  Workload workload_;
+  Cloned<Workload> workload_;
   u32 operations_left_ = 0;
   u32 avoided_node_mask_ = 0;
   u32 leader_mask_ = 0;
@@ -220,11 +217,10 @@ class Clients {
   std::vector<std::string> words_;                                // scratch buffer
   std::vector<std::string_view> word_views_;                      // scratch buffer
   std::vector<std::byte> resp_;                                   // scratch buffer
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_,
-                operations_left_, avoided_node_mask_, SNOWFLK_NOT_STATE(leader_mask_),
-                last_replying_node_, final_reads_started_, next_final_read_, issued_final_reads_,
-                answered_operations_, clients_, connections_, client_messages_, history_,
-                SNOWFLK_NOT_STATE(recorded_requests_),
+  SNOWFLK_STATE(seed_, nodes_, options_, network_, workload_, operations_left_, avoided_node_mask_,
+                SNOWFLK_NOT_STATE(leader_mask_), last_replying_node_, final_reads_started_,
+                next_final_read_, issued_final_reads_, answered_operations_, clients_, connections_,
+                client_messages_, history_, SNOWFLK_NOT_STATE(recorded_requests_),
                 SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 

@@ -5,8 +5,8 @@
 #include "core/kv/command.hpp"
 #include "sim/base/log_uniform.hpp"
 #include "sim/base/time/clock.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/clients/random_call.hpp"
-#include "sim/clients/workload.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -55,8 +55,8 @@ bool is_encodable(const std::vector<std::string>& words) {
 }  // namespace
 
 /// Generates one non-transactional command. Flushes are made rare so that the store can grow.
-void Workload::draw_single_keyspace_command(u32 client, Prng& prng,
-                                            std::vector<std::string>& words) {
+void CommandWorkload::draw_single_keyspace_command(u32 client, Prng& prng,
+                                                   std::vector<std::string>& words) {
   std::size_t key = 0;
   const auto generate_argument = [&](std::string_view name) -> std::string {
     if (name == "key" || name == "newkey") return keys_[key = random_key(prng)];
@@ -78,7 +78,8 @@ void Workload::draw_single_keyspace_command(u32 client, Prng& prng,
   } while (words[0].starts_with("flush") && prng.chance({2, 3}));
 }
 
-void Workload::draw_keyspace_request(u32 client, Prng& prng, std::vector<std::string>& words) {
+void CommandWorkload::draw_keyspace_request(u32 client, Prng& prng,
+                                            std::vector<std::string>& words) {
   const bool has_watched_keys = !watch_conditions_[client].empty();
   const bool is_read_only =
       options_.exec_ro_ppm != 0 && prng.chance({options_.exec_ro_ppm, 1'000'000});
@@ -100,7 +101,7 @@ void Workload::draw_keyspace_request(u32 client, Prng& prng, std::vector<std::st
   }
 }
 
-void Workload::answered(u32 client, const History& history, const Operation& operation) {
+void CommandWorkload::answered(u32 client, const History& history, const Operation& operation) {
   if (options_.keyspace_ppm == 0 || history.word(operation, 0) != "snowflk.watch") return;
   std::string_view reply = history.reply(operation);
   if (!reply.starts_with('*')) return;

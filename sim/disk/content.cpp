@@ -6,8 +6,6 @@
 #include <cstring>
 #include <utility>
 
-#include "core/bitcask/io/layout.hpp"
-
 namespace snowflk::sim {
 namespace {
 
@@ -268,7 +266,7 @@ void Content::corrupt(u64 offset, Bytes bytes) {
     const Bytes part = bytes.subspan(done, std::min<u64>(kPageBytes - at, bytes.size() - done));
     Page& page = pages_[(offset + done) / kPageBytes];
     for (PageBytes* copy : {&page.cache, &page.on_disk_bytes}) {
-      if (copy->never_written() && bitcask::all_zero(part)) continue;
+      if (copy->never_written() && all_zero(part)) continue;
       std::memcpy(copy->open() + at, part.data(), part.size());
       copy->pack();
     }

@@ -19,7 +19,6 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "sim/base/flat_map.hpp"
 #include "sim/base/options.hpp"
@@ -118,10 +117,12 @@ class Disk {
   /// Reads synchronously and without read faults, for checkers. Returns the number of bytes read.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
   [[nodiscard]] std::vector<std::byte> bytes_at(bitcask::FileId file, u64 offset, u64 length) const;
-  [[nodiscard]] std::vector<std::byte> bytes_at(const bitcask::RecordLocation& place) const {
-    return bytes_at(bitcask::data_file(place.segment), place.offset, place.length);
-  }
+  /// The whole file as it was written, ignoring sector faults. Empty if it does not exist.
+  [[nodiscard]] std::vector<std::byte> bytes_without_faults(bitcask::FileId file) const;
   [[nodiscard]] bool has(bitcask::FileId file) const { return cached_directory_.contains(file); }
+  [[nodiscard]] bool has_durable_name(bitcask::FileId file) const {
+    return durable_directory_.contains(file);
+  }
   /// Returns true if a power loss could change the sector at `offset`.
   [[nodiscard]] bool is_unsynced(bitcask::FileId file, u64 offset) const;
 
@@ -176,24 +177,14 @@ class Disk {
   [[nodiscard]] bool is_idle_since(VirtualTime since) const;
   /// Returns true if `file` is a segment and `offset` is beyond Content::provably_durable_pages().
   [[nodiscard]] bool is_in_segment_tail(bitcask::FileId file, u64 offset) const;
-  /// Makes a random metadata sector unreadable. Returns nullopt if there is no metadata.
-  std::optional<SectorFaultInjected> inject_bad_metadata_sector(Prng& prng);
   /// Removes a random durable file. Returns nullopt if there is none, or if a file has already been
   /// lost. REQUIRES: the node is down.
   std::optional<FileLost> lose_file(Prng& prng);
-  /// Like lose_file(), but picks one of the files that store the members' directory ids.
-  std::optional<FileLost> lose_directory_id_file(Prng& prng);
+  [[nodiscard]] bool has_lost_file() const { return !restorable_files_.empty(); }
   /// Picks a random byte range of a random file to corrupt. Returns nullopt if all files are empty.
   [[nodiscard]] std::optional<RangeDamaged> draw_range_to_damage(Prng& prng) const;
-  /// Returns true if recovery can distinguish this corruption from a crash, provided that no other
-  /// file is corrupted later. `directory` is the data directory's id.
-  [[nodiscard]] bool is_detectable(const RangeDamaged& range, u64 directory) const;
   /// Permanently corrupts `range`. Returns false if it does not exist. REQUIRES: the node is down.
   bool damage_range(const RangeDamaged& range);
-  /// The newest record in LOG_END, the file that records how far the log reaches, among those that
-  /// survive `crash`.
-  [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(
-      u64 directory, CrashKind crash = CrashKind::machine) const;
   /// Returns true if `file` is LOG_END and may be the only evidence that a segment lost its tail.
   [[nodiscard]] bool is_only_proof_of_lost_tail(bitcask::FileId file) const;
   /// Permanently removes all files. Returns false if there are none. REQUIRES: the node is down.
@@ -203,8 +194,6 @@ class Disk {
   /// Clears all sector faults and restores lost files. Bit flips and wipes are permanent. Returns
   /// false if there was nothing to undo.
   bool undo_transient_faults();
-  /// The offset of the newest slot in the two metadata files, if that slot records a vote.
-  [[nodiscard]] std::optional<u64> vote_slot() const;
   /// Returns true if a read has hit a sector fault since the last crash.
   [[nodiscard]] bool read_hit_sector_fault() const { return read_hit_sector_fault_; }
   /// From now on, syncs report success and make nothing durable.

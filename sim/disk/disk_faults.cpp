@@ -7,8 +7,6 @@
 // batch that was never written.
 #include <algorithm>
 
-#include "core/bitcask/format/directory_ids.hpp"
-#include "core/bitcask/format/meta.hpp"
 #include "core/trace/digest.hpp"
 #include "sim/disk/disk.hpp"
 
@@ -180,17 +178,6 @@ std::optional<SectorFaultInjected> Disk::make_last_page_stale() {
   return std::nullopt;
 }
 
-std::optional<SectorFaultInjected> Disk::inject_bad_metadata_sector(Prng& prng) {
-  const bitcask::FileId file{bitcask::FileKind::meta, prng.below(bitcask::kMetaFiles)};
-  const u64 slot = prng.below(bitcask::kMetaBytes / bitcask::kMetaSlotBytes);
-  // Only the first sector of a metadata slot holds data, but a read may cover the other sectors
-  // too.
-  const bool hits_first_sector = prng.chance({1, 2});
-  const auto sector = static_cast<u8>(hits_first_sector ? 1U : 1U << prng.below(kSectorsPerPage));
-  return inject_sector_fault_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes,
-                                sector, false);
-}
-
 bool Disk::has_misdirected_page() const {
   return sector_faults_.any(SectorFaultKind::misdirected_read) ||
          sector_faults_.any(SectorFaultKind::misdirected_write);
@@ -283,12 +270,6 @@ std::optional<FileLost> Disk::lose_file(Prng& prng) {
   std::advance(drawn, static_cast<std::ptrdiff_t>(prng.below(durable_directory_.size())));
   const bitcask::FileId file = drawn->first;
   if (is_only_proof_of_lost_tail(file) || !lose_file(file)) return std::nullopt;
-  return FileLost{.file = file};
-}
-
-std::optional<FileLost> Disk::lose_directory_id_file(Prng& prng) {
-  const bitcask::FileId file{bitcask::FileKind::ids, prng.below(bitcask::kIdsFiles)};
-  if (!restorable_files_.empty() || !lose_file(file)) return std::nullopt;
   return FileLost{.file = file};
 }
 

@@ -42,38 +42,16 @@ std::optional<RangeDamaged> Disk::draw_range_to_damage(Prng& prng) const {
   range.offset = prng.below(written_bytes) / alignment * alignment;
   if (range.fault == RangeFault::truncated || prng.chance({1, 2})) return range;
   const u64 max_length = size >> prng.below(static_cast<u64>(64 - std::countl_zero(size)));
-  range.bytes = bitcask::align_up(1 + prng.below(max_length), alignment);
+  range.bytes = align_up(1 + prng.below(max_length), alignment);
   return range;
 }
 
-std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory, CrashKind crash) const {
-  const bool loses_power = crash == CrashKind::machine;
-  if (loses_power && !durable_directory_.contains(bitcask::kLogEndFile)) return std::nullopt;
-  std::vector<std::byte> bytes(bitcask::kLogEndBytes);
-  peek(bitcask::kLogEndFile, 0, bytes);
-  bitcask::LogEndSlots found = bitcask::decode_log_end(bytes, directory);
-  for (std::size_t slot = 0; slot < bitcask::kLogEndSlots; ++slot) {
-    if (loses_power && is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes)) {
-      found.slots[slot].reset();
-    }
-  }
-  return found.newest();
-}
-
 bool Disk::is_only_proof_of_lost_tail(bitcask::FileId file) const {
-  return file == bitcask::kLogEndFile &&
+  return file.kind == bitcask::FileKind::log_end &&
          std::ranges::any_of(damages(), [](const DiskDamage& damage) {
            return damage.kind == DamageKind::range &&
                   damage.file.kind == bitcask::FileKind::segment;
          });
-}
-
-// Assumes that the LOG_END file is up to date, which the `log_end_recorded` property checks.
-bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
-  if (range.file.kind != bitcask::FileKind::segment) return !is_only_proof_of_lost_tail(range.file);
-  if (range.fault == RangeFault::truncated) return true;  // The segment header stores the size.
-  const auto end = recorded_log_end(directory);
-  return end && std::pair{range.file.number, range.offset} <= std::pair{end->segment, end->offset};
 }
 
 // The stale contents of `file`. For a file overwritten in place, that is its previous version.
@@ -81,7 +59,7 @@ bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
 std::vector<std::byte> Disk::stale_bytes(bitcask::FileId file) const {
   const auto name = cached_directory_.find(file);
   const Content& content = *inodes_.at(name->second).content;
-  std::vector<std::byte> bytes(bitcask::align_up(content.size(), kPageBytes));
+  std::vector<std::byte> bytes(align_up(content.size(), kPageBytes));
   if (name != cached_directory_.begin() && std::prev(name)->first.kind == file.kind &&
       bitcask::uses_shared_file_numbers(file.kind)) {
     peek(std::prev(name)->first, 0, bytes);

@@ -97,6 +97,14 @@ u64 Disk::peek(bitcask::FileId file, u64 offset, MutableBytes out) const {
   return name == cached_directory_.end() ? 0 : inodes_.at(name->second).content->read(offset, out);
 }
 
+std::vector<std::byte> Disk::bytes_without_faults(bitcask::FileId file) const {
+  std::vector<std::byte> bytes;
+  if (!has(file)) return bytes;
+  const Content& content = *inodes_.at(cached_directory_.at(file)).content;
+  content.append_to(bytes, 0, content.size());
+  return bytes;
+}
+
 std::vector<std::byte> Disk::bytes_at(bitcask::FileId file, u64 offset, u64 length) const {
   std::vector<std::byte> bytes(length);
   bytes.resize(peek(file, offset, bytes));

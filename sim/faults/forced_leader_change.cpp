@@ -1,6 +1,7 @@
 #include "sim/faults/forced_leader_change.hpp"
 
 #include <algorithm>
+
 #include "sim/base/system.hpp"
 
 namespace snowflk::sim {
@@ -45,7 +46,7 @@ void ForcedLeaderChange::schedule_poll() {
 bool ForcedLeaderChange::is_phase_complete() const {
   const NodeId first = fault_.node;
   const Host& host = world_.host(first);
-  const auto raft = host.running ? host.node->view() : std::nullopt;
+  const auto raft = host.running ? host.replica().view() : std::nullopt;
   if (!raft) return false;
   const NodeId leader = world_.leader();
   switch (part()) {
@@ -63,7 +64,7 @@ std::vector<Cut> ForcedLeaderChange::cuts() const {
   const u32 all = (1U << world_.size()) - 1;
   const u32 first = node_mask_of(fault_.node);
   const u32 delayed_follower = world_.size() < 5 ? 0 : node_mask_of(NodeId{fault_.order.ids[1]});
-  const bool can_hold_messages = world_.system().may_hold_messages(world_.options());
+  const bool can_hold_messages = world_.system().faults->may_hold_messages(world_.options());
   std::vector<Cut> cuts{Cut{.from = delayed_follower,
                             .to = first,
                             .state = can_hold_messages ? LinkState::jam : LinkState::drop}};

@@ -7,7 +7,7 @@ namespace {
 template <CrashKind kKind>
 bool crash_node(World& world, const Fault& fault, StepRecord& record) {
   Host& host = target_host_of(world, fault, record);
-  if (!host.running || !world.system().may_crash(world, host.id)) return false;
+  if (!host.running || !world.system().faults->may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kKind};
   crash_and_restart(world, host, kKind, record);
   return true;
@@ -42,7 +42,7 @@ bool crash_loop(World& world, const Fault& fault, StepRecord& record) {
   const CrashKind drawn = loses_power ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power_failure_ppm != 0 ? drawn : fault.crash;
   Host& host = target_host_of(world, fault, record);
-  if (!host.running || !world.system().may_crash(world, host.id)) return false;
+  if (!host.running || !world.system().faults->may_crash(world, host.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
   world.supervisor().kill_process(host, kind, Unsynced::drawn, world.lifecycle_context());
@@ -56,10 +56,10 @@ bool continue_crash_loop(World& world, const OngoingFault& ongoing_fault, u64 /*
 }
 
 bool arm_crash_trigger(World& world, const Fault& fault, StepRecord& /*record*/) {
-  if (!world.system().may_crash(world, fault.node)) return false;
+  if (!world.system().faults->may_crash(world, fault.node)) return false;
   world.supervisor().crash_triggers().arm(
       CrashTrigger{.node = fault.node,
-                   .effect = world.system().choose_crash_trigger(world, fault),
+                   .effect = world.system().faults->choose_crash_trigger(world, fault),
                    .nth = fault.nth,
                    .before = fault.before,
                    .crash = fault.crash,

@@ -1,11 +1,11 @@
 #include "sim/hunt/coverage_run.hpp"
 
 #include "core/base/maybe.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::hunt {
 namespace {
@@ -28,7 +28,7 @@ u64 encode_node_relation(const RaftView& own_view, const RaftView& other) {
 class CoverageWatcher final : public scenario::Watcher {
  public:
   CoverageWatcher(const System& system, CoverageMap& reached, CoverageReport& report)
-      : coverage_(system.make_coverage()), covered_states_(reached), report_(report) {}
+      : coverage_(system.checking->make_coverage()), covered_states_(reached), report_(report) {}
 
   void resume(const World& world) {
     if (coverage_) coverage_->resume(world);
@@ -117,7 +117,7 @@ void check_by_repeating(const scenario::Scenario& world, const WorldOptions& opt
   const auto repeat = [&](const scenario::RunSettings& settings) {
     return run_with_options(world, options, nullptr, nullptr, settings);
   };
-  const SearchTuning tuning = options.system->tuning();
+  const SearchTuning& tuning = options.system->tuning;
   if (recipe_hash % tuning.runs_per_determinism_check == 0 && !report.violation) {
     report.violation = compare_repeated_runs(result, repeat(scenario::kSecondRunSettings));
   }
@@ -180,7 +180,7 @@ CoverageReport CoverageRunner::run(const Recipe& recipe, CoverageMap& reached) {
   const scenario::Scenario world = scenario_of(target_, recipe);
   const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
   const System& system = system_of(target_.user_code, recipe.nodes->mode);
-  const SearchTuning tuning = system.tuning();
+  const SearchTuning& tuning = system.tuning;
   const bool checks_determinism = recipe_hash % tuning.runs_per_determinism_check == 0;
   const bool is_branch = recipe.shared_events != 0 && !checks_determinism;
   if (is_branch && !(prefix_ && prefix_->is_prefix_of(recipe))) {
@@ -213,7 +213,7 @@ CoverageReport CoverageRunner::run(const Recipe& recipe, CoverageMap& reached) {
   code_coverage_sink.reached = nullptr;
   report.states.insert(report.states.end(), code_coverage_sink.new_code_states.begin(),
                        code_coverage_sink.new_code_states.end());
-  if (with_digests_) report.digest = hash64(as_bytes(trace_file::print(result.digest)), 0);
+  if (with_digests_) report.digest = hash64(as_bytes(digest_text(result.digest)), 0);
   for (const u32 state : report.states) reached.erase(state);
   const u64 probe_work = result.property_checks.work() - (is_branch ? prefix_->probe_work() : 0);
   report.work = (report.work + probe_work + kRunStartupCost) * (checks_determinism ? 3 : 1) /

@@ -58,7 +58,7 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
   CoverageMap covered_states;
   // Early rounds are short, because coverage grows quickly at first. But each starts new workers.
   const u64 first_round =
-      system_of(executor.hunt_target.user_code).tuning().has_expensive_runs ? kRunsPerRound : 16;
+      system_of(executor.hunt_target.user_code).tuning.has_expensive_runs ? kRunsPerRound : 16;
   for (bool keep_searching = true; keep_searching && hunt_stats.runs < options.runs_max;) {
     const u64 size = std::min(
         {first_round + hunt_stats.runs, kRunsPerRound, options.runs_max - hunt_stats.runs});

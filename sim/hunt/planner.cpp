@@ -54,7 +54,7 @@ HuntPlanner::HuntPlanner(const HuntTarget& target, u64 seed,
     : target_(target), prng_(stream_of(seed, 1, Stream::hunt)) {
   for (const NodeKind* nodes : node_kinds(target, disabled_features)) {
     const bool has_option_profiles =
-        system_of(target.user_code, nodes->mode).tuning().has_option_profiles;
+        system_of(target.user_code, nodes->mode).tuning.has_option_profiles;
     for (const std::string_view name : method_names()) {
       if (!disabled_features.contains(name) && (name != "focus" || has_option_profiles)) {
         methods_.push_back({.name = name, .nodes = nodes});
@@ -68,7 +68,7 @@ HuntPlanner::HuntPlanner(const HuntTarget& target, u64 seed,
 // get as much as the best method, or the corpus would descend from only a few worlds. So does every
 // method for a black box, whose coverage says too little about which one finds bugs.
 std::size_t HuntPlanner::draw_method() {
-  const bool is_black_box = system_of(target_.user_code).tuning().prefers_new_seeds;
+  const bool is_black_box = system_of(target_.user_code).tuning.prefers_new_seeds;
   if (is_black_box && methods_[0].name == kSeedMethod && prng_.chance({1, 2})) return 0;
   std::vector<u64> weights;
   weights.reserve(methods_.size());
@@ -117,7 +117,7 @@ void HuntPlanner::plan_forks(const CorpusEntry& parent, std::size_t method) {
   const WorldOptions options = options_of(target_, parent.recipe);
   const bool with_fault = methods_[method].name == kFaultMethod;
   const bool injects_fault = with_fault && !swarm::needs_stable_leader(options);
-  const bool shares_prefix = options.system->copies_cheaply(options);
+  const bool shares_prefix = copies_cheaply(options.user_code);
   u64 shared_events = shares_prefix ? UINT64_MAX : 0;
   for (u64 count = shares_prefix ? kSiblingCount : 1; count > 0; --count) {
     const u64 distance =

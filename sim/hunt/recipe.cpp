@@ -18,7 +18,7 @@ namespace snowflk::sim::hunt {
 namespace {
 
 WorldOptions generate_world(u32 seed, const System& system, const machine::Type& type) {
-  return swarm_options(seed, system.fixed_mode().value_or(Mode::swarm), type);
+  return swarm_options(seed, system.traits.fixed_mode.value_or(Mode::swarm), type);
 }
 
 void resample_some_options(u32 number, WorldOptions& options) {
@@ -48,7 +48,7 @@ void reconfigure(u32 number, WorldOptions& options) {
 }
 
 void add_profile(u32 number, WorldOptions& options) {
-  options.system->apply_profile(number, options);
+  options.system->worlds->apply_profile(number, options);
 }
 
 /// Compresses the same number of faults and operations into half the time.
@@ -163,7 +163,7 @@ std::vector<const NodeKind*> node_kinds(
   for (const NodeKind* kind : kNodeKinds) {
     const System& system = system_of(target.user_code, kind->mode);
     if (disabled_features.contains(kind->name) || !system.can_replicate(*target.type)) continue;
-    if (system.fixed_mode().value_or(kind->mode) == kind->mode) kinds.push_back(kind);
+    if (system.traits.fixed_mode.value_or(kind->mode) == kind->mode) kinds.push_back(kind);
   }
   return kinds;
 }
@@ -171,7 +171,7 @@ std::vector<const NodeKind*> node_kinds(
 WorldOptions options_of(const HuntTarget& target, const Recipe& recipe) {
   const System& system = system_of(target.user_code, recipe.nodes->mode);
   WorldOptions options = generate_world(recipe.seed, system, *target.type);
-  system.adapt_generated_options(options, target.user_code);
+  system.worlds->adapt_generated_options(options, target.user_code);
   system.adopt(options, target.user_code);
   for (const auto& [letter, number] : recipe.changes) {
     const WorldOptions before = options;
@@ -179,12 +179,12 @@ WorldOptions options_of(const HuntTarget& target, const Recipe& recipe) {
     swarm::fit_to_fault_model(before, options);
   }
   Scope scope = target.scope;
-  if (system.program(target.user_code)) scope.time_scale = milliseconds(recipe.time_scale_ms);
+  if (target.user_code != nullptr) scope.time_scale = milliseconds(recipe.time_scale_ms);
   swarm::limit_to_scope(scope, options);
   if (recipe.fault_phase_end_ms != 0) {
     options.chaos = std::min(options.chaos, milliseconds(recipe.fault_phase_end_ms));
   }
-  options.node.crash_probe_budget_ppm = system.tuning().search_crash_probe_budget_ppm;
+  options.node.crash_probe_budget_ppm = system.tuning.search_crash_probe_budget_ppm;
   return options;
 }
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/journal/serialize.hpp"
+#include "sim/state/serialize.hpp"
 
 namespace snowflk::sim::journal {
 namespace {
@@ -87,13 +87,13 @@ void serialize_input(Archive& archive, JournalInput& step, std::vector<bitcask::
 }  // namespace
 
 void append_header_record(const JournalHeader& head, std::vector<std::byte>& out) {
-  Saver saver{out};
+  state::Saver saver{out};
   serialize_header(saver, const_cast<JournalHeader&>(head));  // a Saver changes nothing
 }
 
 void append_input_record(u64 before, const node::Now& now, const node::Input& input,
                          std::vector<std::byte>& out) {
-  Saver saver{out};
+  state::Saver saver{out};
   JournalInput step{.before = before, .now = now, .input = input};
   std::vector<bitcask::FoundFile> files;
   serialize_input(saver, step, files);
@@ -128,8 +128,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
     rest = after.subspan(size);
   }
   if (records.empty()) return std::unexpected{"the journal's header is corrupt or truncated"};
-  const node::Options default_options;
-  Loader head{records.front(), default_options};
+  state::Loader head{records.front()};
   serialize_header(head, read->head_);
   read->head_.options.type = &type;
   std::size_t first = 1;
@@ -140,7 +139,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
   read->steps_.assign(records.begin() + static_cast<std::ptrdiff_t>(first), records.end());
   std::vector<bitcask::FoundFile> files;
   for (std::size_t at = 0; at < read->steps_.size(); ++at) {
-    Loader step{read->steps_[at], default_options};
+    state::Loader step{read->steps_[at]};
     JournalInput parsed_input;
     serialize_input(step, parsed_input, files);
     if (step.failed()) {
@@ -151,8 +150,7 @@ std::expected<std::shared_ptr<const ParsedJournal>, std::string> ParsedJournal::
 }
 
 JournalInput ParsedJournal::step(u64 number, std::vector<bitcask::FoundFile>& files) const {
-  const node::Options default_options;
-  Loader loader{steps_[number], default_options};
+  state::Loader loader{steps_[number]};
   JournalInput step;
   serialize_input(loader, step, files);
   return step;

@@ -9,7 +9,7 @@ namespace {
 
 /// Returns the index of the last entry whose payload overlaps `damage`, or 0 if there is none or
 /// the log is not open.
-u32 entry_overlapping_damage(const DiskDamage& damage, const SimNode& node) {
+u32 entry_overlapping_damage(const DiskDamage& damage, const ReplicaState& node) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || damage.file.kind != bitcask::FileKind::segment) return 0;
   const raft::Log& log = raft->log();
@@ -18,10 +18,10 @@ u32 entry_overlapping_damage(const DiskDamage& damage, const SimNode& node) {
   for (LogIndex index = log.first_index(); index <= last; index = index.next()) {
     const u32 size = log.entry(index).size;
     if (size == 0) continue;
-    const bitcask::RecordLocation location = node.locate(index).value();
+    const FileLocation location = node.locate(index).value();
     const bool overlaps =
         location.offset < damage.offset + damage.bytes && damage.offset < location.offset + size;
-    if (location.segment == damage.file.number && overlaps) damaged_index = index.value;
+    if (location.file == damage.file && overlaps) damaged_index = index.value;
   }
   return static_cast<u32>(damaged_index);
 }
@@ -55,8 +55,8 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
                        finished_op->action != DiskActionKind::sync_directory);
   }
   // Numbered files are append-only, so only a repair overwrites their bytes.
-  const bool overwrites =
-      host.node->activity().repairing || !bitcask::uses_shared_file_numbers(finished_op->file.kind);
+  const bool overwrites = host.description().activity().repairing ||
+                          !bitcask::uses_shared_file_numbers(finished_op->file.kind);
   return (overwrites && mark_repaired(finished_op->file)) || changed;
 }
 
@@ -67,7 +67,7 @@ std::vector<DisplayedFile> DirectoryView::files(const Host& host) {
       continue;
     }
     tracked_damage_.push_back(
-        {.damage = damage, .entry = entry_overlapping_damage(damage, *host.node)});
+        {.damage = damage, .entry = entry_overlapping_damage(damage, host.replica())});
   }
   std::vector<bitcask::FoundFile> found;
   host.disk.list(found);

@@ -115,7 +115,7 @@ std::string describe_client_operation(const World& world, const StepRecord& reco
                                                : request->operation;
   const History& history = world.history();
   const Operation& operation = history.operation(id);
-  std::string command = story::format_operation_command(history, operation);
+  std::string command = format_operation_command(history, operation);
   if (returned == nullptr) return command;
   // The viewer's animation parses the outcome and the reply out of this text.
   const std::string reply = story::format_resp_reply(history.reply(operation));
@@ -159,7 +159,7 @@ std::string event_text(const World& world, const StepRecord& record) {
     return text;
   }
   const story::Actor actor = story::actor_of(world, record.node);
-  const SimNode& node = *actor.source;
+  const NodeDescription& node = *actor.source;
   bool mentions_sender = false;
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const auto custom_text = node.describe_message(record.bytes);

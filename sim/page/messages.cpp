@@ -31,7 +31,7 @@ MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame,
   Event parsed_event;
   read_message(world, frame, data, parsed_event);
   // Use the first host: in a journal replay, the sender may not be simulated.
-  const auto custom_text = world.supervisor().hosts().front().node->describe_message(frame);
+  const auto custom_text = world.supervisor().hosts().front().description().describe_message(frame);
   return {.event = data.events(),
           .text = data.intern_text(custom_text ? *custom_text : frame_text(from, frame)),
           .to = data.lane(to),
@@ -65,8 +65,7 @@ void read_message(Bytes bytes, Event& event) {
 void read_message(const World& world, Bytes bytes, PageData& data, Event& event) {
   read_message(bytes, event);
   const auto message = parse_user_message(bytes);
-  if (message &&
-      allows_any_message(world.system().custom_message_names(world.options().user_code))) {
+  if (message && allows_any_message(custom_message_names(world.options().user_code))) {
     event.message = static_cast<u8>(event.message + data.intern_message_name(message->name));
   }
 }

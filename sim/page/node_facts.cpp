@@ -72,12 +72,12 @@ NodeDisplayState display_state_of(const World& world, NodeId node, const PageDat
   const Host& host = world.host(node);
   const story::Actor actor = story::actor_of(world, node);
   NodeDisplayState display_state = display_state_from_raft(actor.raft, actor.standing, data);
-  add_members(host.node->raft(), data, display_state);
-  add_status(host.node->status(), display_state);
+  add_members(host.replica().raft(), data, display_state);
+  add_status(host.description().status(), display_state);
   if (!host.running) display_state.work = 0;
   set_activity_flag(host.disk.is_full(), Work::filled, display_state);
   set_activity_flag(host.disk.ignores_syncs(), Work::lies, display_state);
-  const Instant lease = lease_end(host.node->raft(), host.clock.monotonic(world.now()));
+  const Instant lease = lease_end(host.replica().raft(), host.clock.monotonic(world.now()));
   if (lease != kDistantPast) {
     display_state.lease = clamp_ms_to_u32(host.clock.when(lease, world.now()).value / 1'000'000);
   }
@@ -109,7 +109,7 @@ Instant lease_end(const raft::Raft* raft, Instant now) {
 std::vector<DisplayedKey> keys_of(const Host& host) {
   std::vector<DisplayedKey> keys;
   if (!host.running) return keys;
-  for (PrintableKey& key : host.node->keys(host.disk, kKeysShown)) {
+  for (PrintableKey& key : host.description().keys(host.disk, kKeysShown)) {
     const u32 deadline = key.expires_ms == 0 ? 0 : clamp_ms_to_u32(key.expires_ms - kWorldEpochMs);
     keys.push_back({std::move(key.name), std::move(key.value), deadline});
   }

@@ -78,7 +78,7 @@ void ReportCollector::event(const World& world, const StepRecord& record) {
   }
   event.weight = importance_of(record, event);
   if (record.stepped && !event.text.contains("prints: ")) {
-    if (const auto is_notable = world.host(record.node).node->notes(record).is_notable) {
+    if (const auto is_notable = world.host(record.node).description().notes(record).is_notable) {
       event.weight =
           *is_notable ? EventImportance::notable : std::max(event.weight, EventImportance::quiet);
     }
@@ -121,7 +121,7 @@ void ReportCollector::ended(const World& world) {
   on_world_modified(world);
   if (first_probe_event_ != 0) messages_.end_probe(probe_time_);
   messages_.end(world, data_);
-  for (const OperationId id : world.system().highlighted_operations(world.history())) {
+  for (const OperationId id : world.system().checking->highlighted_operations(world.history())) {
     if (id.value < client_operations_.size()) client_operations_[id.value].named = 1;
   }
 }
@@ -159,10 +159,10 @@ void ReportCollector::record_world(const World& world) {
 
 void ReportCollector::record_timer(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const auto raft = host.node->view();
+  const auto raft = host.replica().view();
   const bool has_election_timer = host.running && raft && raft->role != raft::Role::leader;
   const Instant timer =
-      host.node->raft() != nullptr ? host.node->raft()->deadline() : host.deadline;
+      host.replica().raft() != nullptr ? host.replica().raft()->deadline() : host.deadline;
   const Instant election_deadline = has_election_timer ? timer : kNever;
   if (std::exchange(tracked_nodes_[data_.lane(node)].election_deadline, election_deadline) ==
       election_deadline) {
@@ -263,7 +263,7 @@ std::string ReportCollector::finish(std::string_view header_fields) {
   messages_.finish(data_);
   data_.set_client_operations(std::move(client_operations_));
   std::vector<std::string_view> messages = message_names();
-  auto custom_names = scenario_.system().custom_message_names(scenario_.user_code);
+  auto custom_names = custom_message_names(scenario_.user_code);
   if (allows_any_message(custom_names)) custom_names = data_.message_names();
   messages.insert(messages.end(), custom_names.begin(), custom_names.end());
   std::vector<std::string_view> kinds = names_of(std::type_identity<EventPayload>{});

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include "sim/base/frame_inspection.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
@@ -35,7 +36,7 @@ std::string field_list(const T& value) {
   return fmt::format("{}", fmt::join(fields, ", "));
 }
 
-std::string message_fields(const SimNode& node, Bytes frame) {
+std::string message_fields(const NodeDescription& node, Bytes frame) {
   if (auto text = node.describe_message(frame)) return *std::move(text);
   if (!peek_kind(frame)) return {};
   const auto decoded =
@@ -44,7 +45,7 @@ std::string message_fields(const SimNode& node, Bytes frame) {
   return std::visit([](const auto& message) { return field_list(message); }, decoded->body);
 }
 
-std::string input_text(const SimNode& node, const StepRecord& record) {
+std::string input_text(const NodeDescription& node, const StepRecord& record) {
   if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) {
     const bool has_file = done->action != DiskActionKind::sync_directory;
     return fmt::format("{}{} returns", name_of(done->action),
@@ -65,7 +66,7 @@ std::string input_text(const SimNode& node, const StepRecord& record) {
 
 std::string step_details(const World& world, const StepRecord& record) {
   constexpr std::size_t kLineBytesMax = 500;
-  const SimNode& node = *world.host(record.node).node;
+  const NodeDescription& node = world.host(record.node).description();
   std::string text = input_text(node, record);
   if (const std::string events = event_text(world, record); !events.empty()) text += ": " + events;
   for (const node::Event& event : record.effects->events) {

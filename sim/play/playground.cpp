@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/scenario/file/write.hpp"
-#include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::play {
 namespace {
@@ -55,7 +55,7 @@ std::string report_header(const ReportedRun& run, const std::string& text) {
       .member("verdict", verdict_word(run.state.violation))
       .member("property", violation.property)
       .member("sentence", violation.sentence)
-      .member("digest", trace_file::print(world.digest()))
+      .member("digest", digest_text(world.digest()))
       .end_object();
   json.key("play")
       .begin_object()
@@ -63,7 +63,8 @@ std::string report_header(const ReportedRun& run, const std::string& text) {
       .member("open", is_extensible(*run.scenario) && !run.state.violation)
       .member("end", world.now().value / 1000)
       .member("delay", (network.delay_min + network.delay_mean).value / 1000)
-      .member("whole", world.system().supports(FaultClass::rot))  // enables the storage actions
+      .member("whole",
+              world.system().faults->supports(FaultClass::rot))  // enables the storage actions
       .member("founders", initial_member_count(world.options()));
   write_step_boundaries(run, json);
   write_waived_violation(run, json);
@@ -153,7 +154,7 @@ Playground::ReportOrError Playground::run_for_verdict(const std::string& text, u
   const auto parsed = scenario::parse(text, kv::key_value_type(), raft_);
   if (!parsed) return std::unexpected{describe("scenario", parsed.error())};
   const scenario::RunResult result = scenario::run(*parsed, seed, nullptr);
-  return fmt::format("{} {}", verdict_word(result.violation), trace_file::print(result.digest));
+  return fmt::format("{} {}", verdict_word(result.violation), digest_text(result.digest));
 }
 
 }  // namespace snowflk::sim::play

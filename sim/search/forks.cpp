@@ -54,7 +54,7 @@ u64 node_feature(const World& world, NodeId node, const ClusterMaxima& maxima) {
   add(host.running ? host.paused ? 1 : 0 : host.rejected_directory ? 3 : 2);
   add(connectivity_bucket(world, node));
   add(world.host(node).disk.tasks(bitcask::Lane::log).empty() ? 0 : 1);
-  const auto raft = host.node->view();
+  const auto raft = host.replica().view();
   if (!raft) return packed;
   const u64 last_index = raft->log->last_index().value;
   const u64 commit = raft->commit.value;

@@ -130,7 +130,7 @@ std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
   const auto add_candidate_with_healing = [&](RecordedRun candidate) {
     candidate.scenario.heal = true;
     candidates.push_back(candidate);
-    if (options.workload.clients == 0 || !options.system->tuning().records_final_reads) return;
+    if (options.workload.clients == 0 || !options.system->tuning.records_final_reads) return;
     candidates.push_back(with_final_reads(candidate, options));
   };
   const bool is_liveness_failure =
@@ -142,7 +142,7 @@ std::vector<RecordedRun> candidate_schedules(const Recorder& recorder,
   if (!recorder.saw_healing()) return candidates;
   std::ranges::move(recorder.drop_undelivered_steps(),
                     std::back_inserter(before_healing.scenario.script));
-  if (options.system->may_lose_messages(options)) {
+  if (options.system->faults->may_lose_messages(options)) {
     add_candidate_with_healing(std::move(before_healing));
   }
   // The failure may depend on client writes made after faults were healed.

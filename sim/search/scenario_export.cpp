@@ -8,11 +8,11 @@
 #include <fmt/ranges.h>
 
 #include "sim/base/workers.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/recording/guarded_run.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 #include "sim/search/shrink/shrink_script.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::sim::search {
 
@@ -156,7 +156,7 @@ std::string shrunk_scenario_text(const RecordedRun& recording, const Failure& fa
     return scenario::write_with_options(described_recording.scenario, described_recording.options);
   }
   return scenario::write(described_recording.scenario, described_recording.options,
-                         described_recording.options.system->default_expectation_json());
+                         described_recording.options.system->traits.default_expectation_json);
 }
 
 }  // namespace snowflk::sim::search

@@ -18,7 +18,6 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/node.hpp"
 #include "sim/base/time/schedule.hpp"
 #include "sim/state/visitor.hpp"
 
@@ -54,6 +53,10 @@ consteval std::array<ListedMember, kCount> parse_member_list(std::string_view li
 
 namespace snowflk {
 
+namespace machine {
+class MachineHolder;
+}
+
 struct StateAccess {
   template <class T>
   static constexpr bool kHasMemberList = requires { T::kMembers; };
@@ -74,9 +77,6 @@ namespace snowflk::sim::state {
 
 template <class T>
 void walk(Visitor& visitor, const T& value);
-
-/// Defined in walk_node.cpp, so that this header need not include the node's internals.
-void walk_node(Visitor& visitor, const node::Node& node);
 
 template <bool kIsState = true, class T>
 void walk_member(Visitor& visitor, std::string_view name, const T& member) {
@@ -171,8 +171,6 @@ void walk(Visitor& visitor, const T& value) {
     std::vector<std::byte> saved;
     value->save(saved);
     if (!saved.empty()) visitor.bytes(saved);
-  } else if constexpr (std::is_same_v<T, node::Node>) {
-    walk_node(visitor, value);
   } else if constexpr (requires { value.walk(visitor); }) {
     value.walk(visitor);
   } else if constexpr (std::is_same_v<T, PageBytes>) {

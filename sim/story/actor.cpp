@@ -36,14 +36,14 @@ Actor actor_of(const World& world, NodeId node) {
   Actor actor;
   actor.node = node;
   if (node.nobody()) return actor;
-  const SimNode& state = *world.host(node).node;
-  actor.source = &state;
-  actor.core = state.raft();
-  actor.state_differs = state.status().state_differs;
-  actor.disk = &world.host(node).disk;
-  actor.raft = state.view();
+  const Host& host = world.host(node);
+  actor.source = &host.description();
+  actor.core = host.replica().raft();
+  actor.state_differs = actor.source->status().state_differs;
+  actor.disk = &host.disk;
+  actor.raft = host.replica().view();
   if (actor.raft) actor.term = actor.raft->term;
-  if (state.phase() == node::Phase::refusing) {
+  if (host.node->phase() == node::Phase::refusing) {
     actor.standing = DisplayRole::refusing;
   } else if (!world.is_up(node)) {
     actor.standing = DisplayRole::down;
@@ -51,7 +51,7 @@ Actor actor_of(const World& world, NodeId node) {
     actor.standing = DisplayRole::paused;
   } else {
     actor.standing = actor.raft ? display_role_of(actor.raft->role) : DisplayRole::up;
-    state.describe_role(actor);
+    actor.source->describe_role(actor);
   }
   return actor;
 }

@@ -5,11 +5,11 @@
 #include <string_view>
 
 #include "core/node/api/boundary.hpp"
-#include "sim/base/raft_view.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
-class SimNode;
+class NodeDescription;
 class World;
 }  // namespace snowflk::sim
 
@@ -42,7 +42,7 @@ struct Actor {
   const raft::Raft* core = nullptr;  // null unless the node runs the built-in Raft
   bool state_differs = false;
   // Both are null if `node` is unset or is a real node.
-  const SimNode* source = nullptr;
+  const NodeDescription* source = nullptr;
   const Disk* disk = nullptr;
   std::string label{};  // shown instead of the role
 };

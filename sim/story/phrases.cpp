@@ -8,11 +8,11 @@
 
 #include "core/base/quantity.hpp"
 #include "core/machine/reply.hpp"
-#include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
 #include "sim/base/step_view.hpp"
 #include "sim/base/text/command_text.hpp"
 #include "sim/base/text/configuration_text.hpp"
+#include "sim/base/text/log_text.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
@@ -197,7 +197,7 @@ std::string describe_node_event(const node::NodeEvent& event, const Actor& actor
           [&](const node::Started& e) {
             if (e.last_index.value == 0) return std::string{"is up, with an empty log"};
             return fmt::format("is up: start {}, term {}, {}", e.incarnation.value, e.term.value,
-                               log_line(*actor.raft));
+                               log_line(*actor.raft->log, actor.raft->commit));
           },
           [](const node::Applied&) { return ""; },
           [](const node::FrameRejected& e) {
@@ -423,15 +423,6 @@ std::string phrase(const node::Event& event, const Actor& actor,
                  [&](const node::NodeEvent& e) { return describe_node_event(e, actor); },
                  [](const bitcask::Event& e) { return describe_store_event(e); }},
       event);
-}
-
-std::string format_operation_command(const History& history, const Operation& operation) {
-  std::string text;
-  for (u32 at = 0; at < operation.word_count; ++at) {
-    if (!text.empty()) text += ' ';
-    append_value(text, history.word(operation, at));
-  }
-  return text;
 }
 
 std::string wrap_to_columns(std::string_view text) {

@@ -24,8 +24,6 @@ std::string phrase(const EventPayload& payload);
 /// step.
 std::string phrase(const node::Event& event, const Actor& actor, std::span<const node::Event> step);
 
-/// A client's command, "SET x 1"; long values are shortened.
-std::string format_operation_command(const History& history, const Operation& operation);
 /// Makes `text` printable and wraps it at 100 columns. Every line ends with a newline.
 std::string wrap_to_columns(std::string_view text);
 /// Formats a RESP reply like redis-cli: "OK", "\"1\"", "nil".

@@ -7,6 +7,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/step_view.hpp"
+#include "sim/base/text/log_text.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
@@ -108,7 +109,7 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, const S
   const RejectionFilter filter =
       style_.prints_every_operation ? RejectionFilter::all : RejectionFilter::log_mismatches_only;
   for (const std::string& line : rejections_.phrases(record, actor, filter)) add(lines, line);
-  if (prints_log && actor.raft) add(lines, log_line(*actor.raft));
+  if (prints_log && actor.raft) add(lines, log_line(*actor.raft->log, actor.raft->commit));
   add(lines, notes.failure, LineColour::fault);
   for (const node::Halt& halt : record.effects->halt) {
     add(lines, fmt::format("halts: {}", halt.reason), LineColour::fault);

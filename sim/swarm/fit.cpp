@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/kv/service.hpp"
 #include "sim/base/system.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
@@ -61,7 +62,7 @@ void fit_to_fault_model(const WorldOptions& unmutated, WorldOptions& options) {
   const bool has_drift_changes = faults.drift_change_every != Duration{0};
   node.lease_drift_ppm = std::max(
       node.lease_drift_ppm, has_drift_changes ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
-  options.system->repair_mutated_options(unmutated, options);
+  options.system->worlds->repair_mutated_options(unmutated, options);
   GeneratorState state;
   state.options = options;
   enforce_fault_model(state);

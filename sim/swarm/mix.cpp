@@ -2,6 +2,7 @@
 #include <iterator>
 #include <span>
 
+#include "core/kv/service.hpp"
 #include "sim/base/log_uniform.hpp"
 #include "sim/swarm/fit.hpp"
 #include "sim/swarm/ranges.hpp"

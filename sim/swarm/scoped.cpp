@@ -47,8 +47,8 @@ void limit_to_scope(const Scope& scope, WorldOptions& options) {
         std::min(options.faults.permanent_faults_max, minority_of(options.nodes));
   }
   if (scope.stage != Stage::everything) limit_to_stage(scope.stage, options);
-  options.system->apply_time_scale(options);
-  options.system->limit_to_fault_model(options);
+  options.system->worlds->apply_time_scale(options);
+  options.system->faults->limit_to_fault_model(options);
 }
 
 }  // namespace snowflk::sim::swarm

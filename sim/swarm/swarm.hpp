@@ -7,6 +7,7 @@
 // minority stays faulty permanently.
 #pragma once
 
+#include "core/kv/service.hpp"
 #include "sim/base/modes.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"

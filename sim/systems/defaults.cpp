@@ -1,5 +1,5 @@
-// Default implementations of the virtual methods of System and ScriptRules. They are defined here
-// because they depend on layers that the System header may not include.
+// Default implementations of the virtual functions in sim/base/system.hpp. They are defined here
+// because they depend on layers that that header may not include.
 #include "sim/base/properties.hpp"
 #include "sim/check/convergence/rules.hpp"
 #include "sim/faults/common_faults.hpp"
@@ -20,30 +20,31 @@ bool ScriptRules::wake(scenario::RunState& run, const scenario::Step& /*step*/, 
   return true;
 }
 
-const FaultEffect* System::fault_effect(FaultClass kind) const {
+const FaultEffect* FaultModel::fault_effect(FaultClass kind) const {
   return find_effect(kind, {network_faults(), host_faults()});
 }
 
-NodeId System::fault_target(const World& world) const { return world.leader(); }
+NodeId FaultModel::fault_target(const World& world) const { return world.leader(); }
 
-std::string System::choose_crash_trigger(World& /*world*/, const Fault& fault) const {
+std::string FaultModel::choose_crash_trigger(World& /*world*/, const Fault& fault) const {
   return std::string{effect_name(fault.effect)};
 }
 
-const ConvergenceRules& System::convergence_rules() const {
-  static const ConvergenceRules kRules;
-  return kRules;
+std::vector<FaultyNode> FaultModel::choose_permanent_faults(World& /*world*/) const { return {}; }
+
+const ConvergenceRules& Checking::convergence_rules() const {
+  return *instance_of<ConvergenceRules>();
 }
 
-std::unique_ptr<hunt::Coverage> System::make_coverage() const { return nullptr; }
+std::unique_ptr<hunt::Coverage> Checking::make_coverage() const { return nullptr; }
 
-std::string System::unsupported_scope(const Scope& scope) const {
+std::string WorldRules::unsupported_scope(const Scope& scope) const {
   if (scope.stage != Stage::everything) return "--stage needs a user-supplied Raft: give --node";
   if (scope.time_scale != Duration{0}) return "--time-scale is for your own nodes: give --node";
   return scope.waived.empty() ? "" : "--waive needs a user-supplied Raft: give --node";
 }
 
-std::string System::violation_notes(const Violation& violation) const {
+std::string Checking::violation_notes(const Violation& violation) const {
   const PropertySpec* property_spec = find_property(violation.property);
   // A scenario's own checks state their rule themselves, and user code may name other properties.
   if (property_spec == nullptr || property_spec->group == PropertyGroup::simulator) {

@@ -5,21 +5,15 @@
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
-namespace {
-
-const UserSystem& user_system_of(const AnyProtocol& code) {
-  if (code.system != nullptr) return *code.system;
-  return code.store != nullptr ? user_store_system() : user_raft_system();
-}
-
-}  // namespace
 
 const System& system_of(const AnyProtocol* user_code, Mode mode) {
-  return user_code != nullptr ? user_system_of(*user_code) : row_of(mode).system();
+  if (user_code == nullptr) return row_of(mode).system();
+  if (user_code->system != nullptr) return *user_code->system;
+  return user_code->store != nullptr ? user_store_system() : user_raft_system();
 }
 
 std::optional<std::string> invalid(const AnyProtocol& user_code) {
-  return user_system_of(user_code).user_code_error(user_code);
+  return system_of(&user_code).nodes->user_code_error(user_code);
 }
 
 }  // namespace snowflk::sim

@@ -42,7 +42,7 @@ NodeSummary summarize_node(const World& world, NodeId id) {
   summary.standing = story::name_of(story::actor_of(world, id).standing);
   summary.starts = host.starts;
   summary.version = host.version;
-  if (const auto raft = host.node->view()) {
+  if (const auto raft = host.replica().view()) {
     summary.term = raft->term;
     summary.vote = raft->vote;
     summary.leader = raft->leader;
@@ -50,14 +50,14 @@ NodeSummary summarize_node(const World& world, NodeId id) {
     summary.log_last = raft->log->last_index();
     summary.last_term = raft->log->last_term();
     summary.commit = raft->commit;
-    summary.durable = host.node->durable_index();
+    summary.durable = host.replica().durable_index();
   }
-  summary.applied = host.node->applied_index();
-  const raft::Raft* raft = host.node->raft();
+  summary.applied = host.replica().applied_index();
+  const raft::Raft* raft = host.replica().raft();
   if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
     summary.members = text_of(raft->configuration());
   }
-  const NodeStatus status = host.node->status();
+  const NodeStatus status = host.description().status();
   summary.refuses = status.refusal;
   summary.snapshot = status.snapshot;
   if (host.running) summary.chores = background_tasks_of(status.activity);

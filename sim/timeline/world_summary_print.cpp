@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/timeline/world_summary.hpp"
-#include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::timeline {
 namespace {
@@ -100,16 +100,16 @@ std::string print(const WorldSummary& summary) {
   append_in_flight(out, summary);
   append_clients(out, summary);
   append_disks_and_clocks(out, summary);
-  out += fmt::format("digest {}, state {}\n", trace_file::print(summary.digest),
-                     trace_file::print(summary.state));
+  out +=
+      fmt::format("digest {}, state {}\n", digest_text(summary.digest), digest_text(summary.state));
   return out;
 }
 
 void append_json(trace::JsonWriter& json, const WorldSummary& summary) {
   json.member("event", summary.event)
       .member("t", summary.at.value)
-      .member("digest", trace_file::print(summary.digest))
-      .member("state", trace_file::print(summary.state))
+      .member("digest", digest_text(summary.digest))
+      .member("state", digest_text(summary.state))
       .member("healed", summary.healed)
       .key("nodes")
       .begin_array();

@@ -41,9 +41,6 @@ struct TraceFooter {
   friend bool operator==(const TraceFooter&, const TraceFooter&) = default;
 };
 
-/// Formats a digest as 32 hexadecimal digits.
-std::string print(const Digest& digest);
-
 /// JsonWriter writes each byte that is not ASCII as \u00HH, and a JSON reader turns that into
 /// UTF-8. This function turns it back into the bytes.
 std::string bytes_of(const std::string& text);

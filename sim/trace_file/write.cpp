@@ -9,6 +9,7 @@
 
 #include "core/trace/json.hpp"
 #include "core/wire/frame.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/network/network.hpp"
 #include "sim/trace_file/trace_file.hpp"
@@ -125,10 +126,6 @@ void write_detailed_fields(JsonWriter& json, const StepRecord& record) {
 
 }  // namespace
 
-std::string print(const Digest& digest) {
-  return fmt::format("{:016x}{:016x}", digest.high, digest.low);
-}
-
 void append_header(std::string& out, const Identity& identity, const WorldOptions& options,
                    std::string_view schema) {
   JsonWriter json{out};
@@ -162,8 +159,8 @@ void append_event(std::string& out, const StepRecord& record, const Digest& dige
   write_sends(json, record, detail_level);
   write_disk(json, record, detail_level);
   if (detail_level == DetailLevel::whole) write_detailed_fields(json, record);
-  json.member("d", print(digest));
-  if (state) json.member("state", print(*state));
+  json.member("d", digest_text(digest));
+  if (state) json.member("state", digest_text(*state));
   json.end_object();
   out += '\n';
 }

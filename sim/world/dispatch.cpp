@@ -223,14 +223,24 @@ bool on_read_done(World& world, const ScheduledEvent& scheduled_event, StepRecor
 
 /// The user-defined state machine of the running node with the highest applied index, or null.
 const AnyMachine* most_advanced_user_state(std::span<const Host> hosts) {
-  const SimNode* newest = nullptr;
+  const ReplicaState* newest = nullptr;
   for (const Host& host : hosts) {
     if (!host.running || host.node->phase() != node::Phase::running) continue;
-    if (newest == nullptr || host.node->applied_index() > newest->applied_index()) {
-      newest = &*host.node;
+    if (newest == nullptr || host.replica().applied_index() > newest->applied_index()) {
+      newest = &host.replica();
     }
   }
   return newest == nullptr ? nullptr : newest->user_state_machine();
+}
+
+/// The running nodes that claim to be the leader.
+u32 leader_mask(std::span<const Host> hosts) {
+  u32 leaders = 0;
+  for (const Host& host : hosts) {
+    const auto raft = host.running ? host.replica().view() : std::nullopt;
+    if (raft && raft->role == raft::Role::leader) leaders |= node_mask_of(host.id);
+  }
+  return leaders;
 }
 
 bool on_request(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
@@ -270,12 +280,13 @@ bool on_client(World& world, const ScheduledEvent& scheduled_event, StepRecord& 
   }
   record.node = {};
   if (scheduled_event.kind == EventKind::client_think) {
-    world.system().route_clients(world);
-    const bool has_user_state_machine = kv::service_of(world.options().type).type() != nullptr;
-    const auto invoked = world.clients().think(
-        scheduled_event.argument,
-        has_user_state_machine ? most_advanced_user_state(world.supervisor().hosts()) : nullptr,
-        world.schedule(), world.current());
+    const std::span<const Host> hosts = world.supervisor().hosts();
+    if (world.system().traits.routes_writes_to_leaders) {
+      world.clients().route_writes_to(leader_mask(hosts));
+    }
+    const auto invoked =
+        world.clients().think(scheduled_event.argument, most_advanced_user_state(hosts),
+                              world.schedule(), world.current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
   }
@@ -380,7 +391,8 @@ void dispatch_triggered_crash(World& world, StepRecord& record) {
   if (!trigger.auto_restart) return;
   const FaultClass kind = trigger.loses_vote ? FaultClass::lost_vote : FaultClass::crash_at_io;
   world.faults().count(kind);
-  if (const auto on_triggered_crash = world.system().fault_effect(kind)->on_triggered_crash) {
+  if (const auto on_triggered_crash =
+          world.system().faults->fault_effect(kind)->on_triggered_crash) {
     on_triggered_crash(world, trigger.node);
   }
   world.supervisor().schedule_restart(host, world.lifecycle_context());

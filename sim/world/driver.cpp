@@ -106,7 +106,7 @@ void drive(World& world, Host& host, const node::Input& input, StepRecord& recor
 
   host.node->after_step(world, effects);
   if (is_fault_targeting_active(world) &&
-      world.fault_targeter().observe(host.id, host.node->phase(), host.node->raft(), effects,
+      world.fault_targeter().observe(host.id, host.node->phase(), host.replica().raft(), effects,
                                      world.now())) {
     schedule_targeted_fault(world, host.id, world.current());
   }

@@ -15,9 +15,9 @@ const FaultEffect* find_effect(FaultClass kind,
 
 bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   const System& system = world.system();
-  auto fault =
-      world.faults().draw(scheduled_event.argument, system.fault_target(world), world.schedule());
-  if (!fault || !system.admit_fault(world, *fault)) return false;
+  auto fault = world.faults().draw(scheduled_event.argument, system.faults->fault_target(world),
+                                   world.schedule());
+  if (!fault || !system.faults->admit_fault(world, *fault)) return false;
   if (world.faults().is_scripted()) {
     const NodeId highest = world.members().highest();
     const u32 known_nodes = 2 * node_mask_of(highest) - 1;
@@ -26,8 +26,8 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
   }
   record.node = {};
   if (fault->is_targeted) world.faults().count(FaultClass::targeted);
-  SNOWFLK_ASSERT(system.supports(fault->kind));
-  if (!system.fault_effect(fault->kind)->begin(world, *fault, record)) return false;
+  SNOWFLK_ASSERT(system.faults->supports(fault->kind));
+  if (!system.faults->fault_effect(fault->kind)->begin(world, *fault, record)) return false;
   world.faults().count(fault->kind);
   record.targeted = fault->is_targeted;
   return true;
@@ -36,7 +36,7 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
 bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   if (world.healed()) return false;  // All faults have already been healed.
   const OngoingFault ongoing = world.ongoing().at(scheduled_event.argument);
-  const FaultEffect& effect = *world.system().fault_effect(ongoing.fault.kind);
+  const FaultEffect& effect = *world.system().faults->fault_effect(ongoing.fault.kind);
   record.node = {};
   if (ongoing.next_phase_duration) {
     return effect.next_phase(world, ongoing, scheduled_event.argument, record);

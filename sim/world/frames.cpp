@@ -22,7 +22,8 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
                        .damaged = message.damaged};
   Bytes bytes = message.bytes;
   if (!frame.damaged && message.impossible != ForgedMessage::none &&
-      host.node->forge(message.impossible, message.from, message.bytes, world.buffers().forged)) {
+      host.replica().forge(message.impossible, message.from, message.bytes,
+                           world.buffers().forged)) {
     frame.impossible = message.impossible;
     world.links().count_forged();
     bytes = world.buffers().forged;
@@ -34,7 +35,7 @@ void deliver_frame(World& world, Host& host, Message& message, StepRecord& recor
         frame.ahead > 1 || (frame.ahead > 0 && !knows_frame_type(host.version, bytes));
   }
   frame.was_parsed = host.node->phase() == node::Phase::running;
-  frame.sender_accepted = frame.was_parsed && host.node->accepts_frame(frame.from);
+  frame.sender_accepted = frame.was_parsed && host.replica().accepts_frame(frame.from);
   record.what = frame;
   record.cause = message.cause;
   record.bytes = message.bytes;

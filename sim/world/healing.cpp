@@ -123,7 +123,7 @@ void redirect_clients(World& world) {
 
 void minimize_latency(World& world) {
   world.links().minimize_latency();
-  if (world.system().has_client_latency()) {
+  if (world.system().traits.has_client_latency) {
     world.clients().set_network(world.links().network().options());
   }
   for (Host& host : world.supervisor().hosts()) {

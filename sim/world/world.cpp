@@ -19,11 +19,11 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
     const i64 drift_max = may_be_inaccurate ? options.clock.drift_ppm_max : 0;
     const Duration offset_max = may_be_inaccurate ? options.clock.wall_offset_max : Duration{0};
     const i64 drift = random.between(Duration{-drift_max}, Duration{drift_max}).value;
-    const u64 origin_max = options.system->starts_clocks_at_zero() ? 1 : 1'000'000'000'000;
+    const u64 origin_max = options.system->traits.starts_clocks_at_zero ? 1 : 1'000'000'000'000;
     const Instant origin{static_cast<i64>(random.below(origin_max))};
     const Duration wall = random.between(Duration{-offset_max.value}, offset_max);
     hosts.push_back(Host{.id = NodeId{id},
-                         .node = Cloned{options.system->make_node(options, NodeId{id})},
+                         .node = Cloned{options.system->nodes->make_node(options, NodeId{id})},
                          .clock = Clock{origin, drift, wall, options.clock.synchronized},
                          .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
                          .entropy = stream_of(options.seed, id, Stream::entropy),
@@ -33,7 +33,7 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
                          .client_backlog = {}});
     Host& host = hosts.back();
     host.version = host.next_version = host.newest_version = initial_version(options, host.id);
-    host.node->prepare_disk(host.disk, options);
+    options.system->nodes->prepare_disk(options, host.id, host.disk);
   }
   return hosts;
 }
@@ -44,7 +44,7 @@ World::World(const WorldOptions& options)
     : options_(options),
       schedule_(options.seed),
       supervisor_(new_hosts(options)),
-      membership_(raft::Configuration{supervisor_.hosts().front().node->options().voters}),
+      membership_(raft::Configuration{initial_members(options)}),
       links_(options),
       clients_(options),
       faults_(options.seed, options.nodes, options.faults, *options.system),
@@ -73,7 +73,7 @@ NodeId World::leader() const {
   NodeId leader_id;
   Term highest_term;
   for (const Host& host : supervisor_.hosts()) {
-    const auto raft = host.running ? host.node->view() : std::nullopt;
+    const auto raft = host.running ? host.replica().view() : std::nullopt;
     if (!raft || raft->role != raft::Role::leader) continue;
     if (raft->term <= highest_term) continue;
     highest_term = raft->term;
@@ -179,7 +179,7 @@ void World::report(const Violation& violation) {
 StepView World::view(const StepRecord& record) const {
   SNOWFLK_ASSERT(record.stepped);
   const Host& node_host = host(record.node);
-  const SimNode& node = *node_host.node;
+  const ReplicaState& node = node_host.replica();
   StepView view;
   view.node = record.node;
   view.at = Instant{record.at.value};
@@ -195,6 +195,7 @@ StepView World::view(const StepRecord& record) const {
   view.wall = node_host.clock.wall(record.at);
   view.deadline = buffers_.effects.deadline;
   view.client_events = clients_.history().events();
+  view.replica = &node;
   view.raft = node.raft();
   if (const auto raft = view.raft != nullptr ? view_of(view.raft) : node.view()) {
     view.term = raft->term;

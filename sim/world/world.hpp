@@ -81,18 +81,18 @@ class World {
 
   [[nodiscard]] const WorldOptions& options() const { return options_; }
   [[nodiscard]] const System& system() const { return *options_.system; }
-  [[nodiscard]] bool copies_cheaply() const { return system().copies_cheaply(options_); }
+  [[nodiscard]] bool copies_cheaply() const { return sim::copies_cheaply(options_.user_code); }
   [[nodiscard]] VirtualTime now() const { return schedule_.now(); }
   [[nodiscard]] u32 size() const { return options_.nodes; }
   /// The ids of all nodes, ascending.
   [[nodiscard]] std::vector<NodeId> nodes() const;
   /// The node's current or last Raft state, or nullopt while it is not participating in Raft.
-  [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).node->view(); }
+  [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).replica().view(); }
   [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
   /// Whether `a` and `b` can establish a connection.
   [[nodiscard]] bool can_connect(NodeId a, NodeId b) const {
-    return system().uses_peer_connections() && host(a).can_connect(host(b));
+    return system().traits.uses_peer_connections && host(a).can_connect(host(b));
   }
   [[nodiscard]] bool has_permanent_fault(NodeId id) const {
     return host(id).permanent_fault != PermanentFault::none;

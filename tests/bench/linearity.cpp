@@ -11,7 +11,7 @@
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
 #include "sim/check/clients/log_order.hpp"
-#include "sim/clients/workload.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/history/linearizability.hpp"
 #include "tests/bench/bench.hpp"
 
@@ -30,7 +30,7 @@ class Commands {
   explicit Commands(bool one_key) : one_key_(one_key), mix_(options()) {}
 
   void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
-    if (!one_key_) return mix_.draw(client, prng, values, words);
+    if (!one_key_) return mix_.draw(client, prng, values, words, nullptr);
     const u64 die = prng.below(100);
     const std::string number = std::to_string(prng.below(kKeys));
     written_ += 1;
@@ -53,7 +53,7 @@ class Commands {
     return options;
   }
   bool one_key_;
-  sim::Workload mix_;
+  sim::CommandWorkload mix_;
   u64 written_ = 0;
 };
 

@@ -39,7 +39,7 @@ Ours ours(bool protocol, u32 clients, Duration think) {
   options.workload.think_mean = think;
   (protocol ? sim::raft_only_system() : sim::full_system()).adopt(options, nullptr);
   sim::World world{options};
-  const auto checks = options.system->make_checks(options);
+  const auto checks = options.system->checking->make_checks(options);
   const auto run_to = [&](u64 inputs) {
     while (world.counters().inputs < inputs) {
       const auto record = world.step();

@@ -158,7 +158,9 @@ WorldOptions long_run() {
 class LongRun {
  public:
   explicit LongRun(const WorldOptions& options)
-      : options_(options), world_(options_), checks_(options_.system->make_checks(options_)) {}
+      : options_(options),
+        world_(options_),
+        checks_(options_.system->checking->make_checks(options_)) {}
 
   void run_to(u64 inputs) {
     while (world_.counters().inputs < inputs) step();

@@ -35,7 +35,7 @@ class Upgrades final : public scenario::Watcher {
     const node::Node& node = full_node(world, id);
     Seen& seen = seen_.at(id.value);
     const u32 version = node.replica().machine().type_version();
-    const bool is_older = world.host(id).runs_older_state_machine(world.options());
+    const bool is_older = world.host(id).replica().runs_older_state_machine(world.options());
     const bool any_switched = std::ranges::any_of(seen_, [](auto it) { return it.version == 2; });
     if (version == 2 && !any_switched && !members_may_change(world.options())) {
       too_early += std::ranges::any_of(

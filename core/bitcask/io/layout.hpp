@@ -54,13 +54,4 @@ template <class Number>
   return number;
 }
 
-[[nodiscard]] constexpr u64 align_up(u64 size, u64 step) { return (size + step - 1) / step * step; }
-
-/// Whether every byte is zero, as in preallocated space.
-[[nodiscard]] inline bool all_zero(Bytes bytes) {
-  if (bytes.empty()) return true;
-  if (bytes[0] != std::byte{0}) return false;
-  return std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
-}
-
 }  // namespace snowflk::bitcask

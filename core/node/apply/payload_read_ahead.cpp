@@ -43,7 +43,7 @@ void PayloadReadAhead::start_reads(LogIndex first, LogIndex last, const bitcask:
     if (buffered_payloads_.size() == max_entries || store.payload(next)) break;
     const bitcask::RecordLocation location = store.payload_location(next);
     bytes += location.length;
-    const u64 end = read.offset + bitcask::align_up(read.length, bitcask::kRecordAlign);
+    const u64 end = read.offset + align_up(read.length, bitcask::kRecordAlign);
     const bool is_adjacent = has_large_backlog && group_start < buffered_payloads_.size() &&
                              location.segment == read.segment && location.offset == end &&
                              read.length < bounds.joined_read_bytes_max;

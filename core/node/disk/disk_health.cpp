@@ -29,7 +29,7 @@ void DiskHealth::update_segment_sizes(const Context& context) const {
                                             .min_segment_bytes = bitcask::kSegmentBytesMin});
   }
   const u64 small_segment_bytes =
-      std::max(bitcask::align_up(reserve_size / kSmallSegmentsPerReserve, bitcask::kBlockBytes),
+      std::max(align_up(reserve_size / kSmallSegmentsPerReserve, bitcask::kBlockBytes),
                bitcask::kSegmentBytesMin);
   // Only a snapshot frees space, and it holds the machine's state and the replies of all sessions.
   // Leave headroom for that plus a margin, between an eighth and a half of the reserve.

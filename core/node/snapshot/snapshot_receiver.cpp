@@ -174,7 +174,7 @@ bool SnapshotReceiver::write_records(Instant now, const OwnState& own, bitcask::
       const u64 number = store.allocate_file_number();
       file_.create({bitcask::FileKind::merged, number},
                    std::max(std::min(file_bytes_, store.sizes().max_segment_bytes),
-                            bitcask::align_up(min_file_bytes, bitcask::kBlockBytes)),
+                            align_up(min_file_bytes, bitcask::kBlockBytes)),
                    out, store.sizes().headroom);
       record_write_buffer_.clear();
       bitcask::encode_merged_header({.identity = store.identity(), .number = number},

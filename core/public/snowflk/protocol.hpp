@@ -192,7 +192,7 @@ class AnyServer {
 
 struct AnyStore;
 namespace sim {
-class UserSystem;
+struct System;
 }
 
 struct AnyProtocol {
@@ -207,8 +207,8 @@ struct AnyProtocol {
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
   const stores::Survives* survives = nullptr;  // a Raft's fault model, or null
   void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
-  const char* maelstrom_faults = nullptr;   // the value of --faults; null without --maelstrom
-  const sim::UserSystem* system = nullptr;  // null: the usual system for a Raft or a store
+  const char* maelstrom_faults = nullptr;  // the value of --faults; null without --maelstrom
+  const sim::System* system = nullptr;     // null: the usual system for a Raft or a store
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

@@ -5,7 +5,10 @@
 #include <string_view>
 
 #include "core/base/types.hpp"
-#include "core/machine/machine.hpp"
+
+namespace snowflk::machine {
+class Type;
+}
 
 namespace snowflk::sim {
 

@@ -49,4 +49,8 @@ std::string format_stderr_tail(std::string_view stderr_text) {
   return text;
 }
 
+std::string digest_text(const Digest& digest) {
+  return fmt::format("{:016x}{:016x}", digest.high, digest.low);
+}
+
 }  // namespace snowflk::sim

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/hash.hpp"
+
 namespace snowflk::sim {
 
 /// Replaces newlines and tabs with spaces, and escapes other control characters and invalid UTF-8,
@@ -16,5 +18,8 @@ std::vector<std::string> printable_lines(std::string_view text);
 
 /// Formats the last lines of a program's stderr under a heading. Empty if there are none.
 std::string format_stderr_tail(std::string_view stderr_text);
+
+/// The digest as 32 hexadecimal digits.
+std::string digest_text(const Digest& digest);
 
 }  // namespace snowflk::sim

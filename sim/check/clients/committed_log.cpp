@@ -1,8 +1,7 @@
 #include "sim/check/clients/committed_log.hpp"
 
 #include "core/base/hash.hpp"
-#include "core/node/membership/versions.hpp"
-#include "core/node/node.hpp"
+#include "core/wire/frame.hpp"
 
 namespace snowflk::sim {
 
@@ -30,12 +29,12 @@ void CommittedLog::record_if_first_apply(const StepView& view, const node::Appli
   entry.client_events = view.client_events;
   entry.applied_by = view.node;
   entry.applied_at = view.at;
-  // Depends on the kind of node: the log checkers are shared, but only full nodes have timestamps.
-  if (view.state == nullptr) return;
-  entry.time = view.state->store().time_at(applied.index);
-  entry.version = view.state->versions().in_use(applied.index);
+  const auto context = view.replica->context_of(applied.index);
+  if (!context) return;
+  entry.time = context->time;
+  entry.version = context->version;
   entry.has_steady_time = entry.version >= wire::kPreviousProtocolVersion;
-  if (entries_.size() == 1) bounds_ = view.state->options().bounds;
+  if (entries_.size() == 1) bounds_ = *context->bounds;
 }
 
 }  // namespace snowflk::sim

@@ -32,9 +32,9 @@ std::string why_lagging(const World& world, NodeId node, const RaftView& leader)
     return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,
                        raft->commit.value, raft->log->last_index().value);
   }
-  if (world.host(node).node->applied_index() != raft->commit) {
+  if (world.host(node).replica().applied_index() != raft->commit) {
     return fmt::format("n{} has applied up to index {}, but its commit index is {}", node.value,
-                       world.host(node).node->applied_index().value, raft->commit.value);
+                       world.host(node).replica().applied_index().value, raft->commit.value);
   }
   return {};
 }
@@ -65,7 +65,7 @@ std::string why_nodes_not_quiescent(const World& world) {
   if (!world.members().votes(leader)) {
     return fmt::format("n{} is the leader but not a voter", leader.value);
   }
-  if (const raft::Raft* raft = world.host(leader).node->raft()) {
+  if (const raft::Raft* raft = world.host(leader).replica().raft()) {
     if (raft->is_changing()) return "a membership change is in progress";
     if (!raft->transferee().nobody()) return "a leadership transfer is in progress";
   }

@@ -59,7 +59,7 @@ class ConvergenceRules : public Polymorphic {
 };
 
 inline const ConvergenceRules& convergence_rules_of(const World& world) {
-  return world.system().convergence_rules();
+  return world.system().checking->convergence_rules();
 }
 
 }  // namespace snowflk::sim

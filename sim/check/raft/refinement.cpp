@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "core/base/describe.hpp"
-#include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
 
 namespace snowflk::sim {
@@ -267,9 +266,8 @@ void StepMapper::reconfigure(const raft::Configured& entry) {
   }
   const Term term = view_.log->term_at(entry.index);
   const spec::Config next = config_of(entry.configuration);
-  const bool single_server_change = view_.state != nullptr && !view_.state->options().joint_changes;
   record_action(Action::reconfigure, NodeId{},
-                server_.reconfigure(term, next, single_server_change));
+                server_.reconfigure(term, next, view_.changes_single_voters));
   configs_[{.term = term, .index = entry.index}] = next;
 }
 
@@ -351,9 +349,9 @@ void StepMapper::compare_with_spec(bool log_changed) {
                     decimal_text(run.term));
     }
   }
-  if (!configs_.empty() && view_.state != nullptr &&
-      config_of(view_.state->raft()->configuration()) != server_.config()) {
-    return reject("uses a configuration (" + text_of(view_.state->raft()->configuration()) +
+  if (!configs_.empty() && view_.raft != nullptr &&
+      config_of(view_.raft->configuration()) != server_.config()) {
+    return reject("uses a configuration (" + text_of(view_.raft->configuration()) +
                   ") that is not the latest configuration in its log");
   }
   if (view_.commit != server_.commit_index()) {

@@ -30,7 +30,7 @@ inline std::optional<u64> parse_hex(std::string_view text) {
   return text.size() == 16 ? parse_number(text, 16) : std::nullopt;
 }
 
-/// Reads what sim::trace_file::print() writes.
+/// Reads what sim::digest_text() writes.
 inline std::optional<Digest> parse_digest(std::string_view text) {
   if (text.size() != 32) return std::nullopt;
   const auto high = parse_hex(text.substr(0, 16));

@@ -46,11 +46,11 @@ struct Target {
   [[nodiscard]] const sim::System& system() const { return sim::system_of(user_code); }
   /// Returns an error message if the target does not support `feature`, else an empty string.
   [[nodiscard]] std::string error_if_unsupported(sim::WhiteBoxFeature feature) const {
-    return system().white_box_feature_error(feature, user_code);
+    return system().nodes->white_box_feature_error(feature, user_code);
   }
   /// The mode for random worlds: `requested`, unless the target supports only one mode.
   [[nodiscard]] sim::Mode swarm_mode(sim::Mode requested) const {
-    return system().fixed_mode().value_or(requested);
+    return system().traits.fixed_mode.value_or(requested);
   }
 };
 

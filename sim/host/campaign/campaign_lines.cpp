@@ -6,10 +6,10 @@
 #include <fmt/ranges.h>
 
 #include "core/trace/json.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/campaign/campaign_json.hpp"
 #include "sim/host/run/load_scenario.hpp"
-#include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -31,9 +31,7 @@ std::string campaign_schema(u32 format) { return fmt::format("snowflk.campaign/{
 std::string totals_json(const ShardTotals& cumulative, u32 format) {
   std::string text;
   trace::JsonWriter out{text};
-  out.begin_object()
-      .members(cumulative)
-      .member("digests", sim::trace_file::print(cumulative.digests));
+  out.begin_object().members(cumulative).member("digests", sim::digest_text(cumulative.digests));
   if (!is_format_v1(format)) {
     out.member("excused", cumulative.convergence_exempt).member("undecided", cumulative.undecided);
   }

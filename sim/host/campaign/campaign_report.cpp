@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/text/printable.hpp"
 #include "sim/host/base/html.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/search/progress.hpp"
@@ -227,7 +228,7 @@ std::string shard_table(const MergedResults& merged) {
         "<td class=\"n\">{}</td><td><code>{}</code></td></tr>\n",
         escape_html(identity.campaign), print(identity.shard), seeds.first, seeds.last,
         shard.cumulative.ran, shard.cumulative.failed, seconds_text(shard.cumulative.wall_ns),
-        sim::trace_file::print(shard.cumulative.digests));
+        sim::digest_text(shard.cumulative.digests));
   }
   return html + "</tbody></table></details>\n";
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/printable.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
@@ -40,7 +41,7 @@ CampaignFailure report_failure(const LoadedScenario& loaded, CompletedRun& run, 
                           .sentence = failure_message_of(run),
                           .events = run.result.events,
                           .virtual_ns = static_cast<u64>(run.result.end.value),
-                          .digest = sim::trace_file::print(run.result.digest),
+                          .digest = sim::digest_text(run.result.digest),
                           .repro = repro_command(loaded, run),
                           .file = std::filesystem::path{run.failure_file}.filename()};
   driver.clear_status();

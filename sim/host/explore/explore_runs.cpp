@@ -18,9 +18,9 @@
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/driver.hpp"
 #include "sim/host/search/time_scale.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/search/recording/attempt.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

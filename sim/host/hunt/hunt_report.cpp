@@ -59,7 +59,7 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarge
   print_line(fmt::format("run {}{}: {} does not hold: {}", group.run,
                          group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
                          group.violation.property, group.violation.sentence));
-  driver.print_text(target.system().violation_notes(group.violation));
+  driver.print_text(target.system().checking->violation_notes(group.violation));
   FailureFiles files;
   if (!driver.saves_failures()) return files;
   const std::string stem = failure_file_stem(group);
@@ -130,7 +130,7 @@ Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
     json.begin_object()
         .member("property", group.violation.property)
         .member("sentence", group.violation.sentence)
-        .member("notes", target.system().violation_notes(group.violation));
+        .member("notes", target.system().checking->violation_notes(group.violation));
     json.member("run", group.run).member("count", group.count).member("world", print(group.first));
     json.member("file", files.scenario)
         .member("shrunk", files.shrunk)

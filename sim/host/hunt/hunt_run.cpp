@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/hunt/minimize_corpus.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

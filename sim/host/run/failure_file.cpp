@@ -15,8 +15,8 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/run/run_files.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

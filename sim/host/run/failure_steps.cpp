@@ -1,9 +1,11 @@
 #include "sim/host/run/failure_steps.hpp"
 
-#include <fmt/format.h>
 #include <map>
 #include <ranges>
 #include <set>
+
+#include <fmt/format.h>
+
 #include "sim/host/run/run_report.hpp"
 #include "sim/page/step_details.hpp"
 #include "sim/story/phrases.hpp"
@@ -107,8 +109,9 @@ class FinalStepCollector final : public sim::scenario::Watcher {
                      .cause = record.cause.value,
                      .previous_change = last_change_[record.node],
                      .text = sim::page::step_details(world, record)};
-    const bool is_change = !record.effects->events.empty() || !record.effects->disk.empty() ||
-                           world.host(record.node).node->notes(record).is_notable.value_or(false);
+    const bool is_change =
+        !record.effects->events.empty() || !record.effects->disk.empty() ||
+        world.host(record.node).description().notes(record).is_notable.value_or(false);
     if (is_change || record.stopped) last_change_[record.node] = event;
     if (record.stopped) last_stops_[record.node] = {event, steps_[event]};
   }

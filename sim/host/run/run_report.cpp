@@ -44,12 +44,12 @@ void write_faults(const LoadedScenario& loaded, const CompletedRun& run, trace::
 
 std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& run) {
   const auto& violation = run.rerun_mismatch ? run.rerun_mismatch : run.result.violation;
-  return violation ? loaded.target.system().violation_notes(*violation) : "";
+  return violation ? loaded.target.system().checking->violation_notes(*violation) : "";
 }
 
 /// Adds a 0 for each declared state that was never reached.
 sim::StateCounts with_unreached_states(const Target& target, sim::StateCounts reached) {
-  if (const auto* states = target.system().declared_states(target.user_code)) {
+  if (const auto* states = sim::declared_states(target.user_code)) {
     for (const std::string& name : *states) reached.try_emplace(name, 0);
   }
   return reached;
@@ -76,7 +76,7 @@ std::string sim_command_line(const Target& target, std::string_view words) {
 
 void write_coverage_hits(const Target& target, const sim::StateCounts& reached,
                          trace::JsonWriter& json) {
-  if (target.system().declared_states(target.user_code) == nullptr) return;
+  if (sim::declared_states(target.user_code) == nullptr) return;
   json.key("reached").begin_array();
   for (const auto& [name, count] : with_unreached_states(target, reached)) {
     json.begin_object().member("name", name).member("count", count).end_object();
@@ -192,8 +192,7 @@ std::string verdict_line(const CompletedRun& run) {
   if (!run.result.unreached_deviation.empty()) line += " missed=1";
   if (!run.crash.empty()) return line;  // A crashed run has no statistics.
   return line + fmt::format(" events={} virtual_s={} digest={}", run.result.events,
-                            virtual_seconds(run.result.end),
-                            sim::trace_file::print(run.result.digest));
+                            virtual_seconds(run.result.end), sim::digest_text(run.result.digest));
 }
 
 std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run) {
@@ -209,7 +208,7 @@ namespace {
 /// The `sim bisect` command for this seed. Empty if bisection is unreliable for the target, or if a
 /// random world left no trace file.
 std::string bisect_command(const LoadedScenario& loaded, const CompletedRun& run) {
-  if (!loaded.target.system().bisect_caveat().empty()) return {};
+  if (!loaded.target.system().traits.bisect_caveat.empty()) return {};
   if (!run.failure_file.empty()) {
     return fmt::format("{} sim bisect {}", program_name(), shell_quote(run.failure_file));
   }
@@ -263,7 +262,7 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
       .member("events", run.result.events)
       .member("virtual_ns", run.result.end.value)
       .member("wall_ns", run.wall_ns)
-      .member("digest", sim::trace_file::print(run.result.digest))
+      .member("digest", sim::digest_text(run.result.digest))
       .member("build", build_id())
       .member("scenario", loaded.name)
       .member("scenario_hash", fmt::format("{:016x}", loaded.scenario.hash))
@@ -303,7 +302,7 @@ sim::trace_file::TraceFooter trace_footer_of(const CompletedRun& run) {
                                       .property = property_of(run),
                                       .sentence = failure_message_of(run),
                                       .events = run.result.events,
-                                      .digest = sim::trace_file::print(run.result.digest)};
+                                      .digest = sim::digest_text(run.result.digest)};
 }
 
 void log_if_failed(const LoadedScenario& loaded, const CompletedRun& run) {

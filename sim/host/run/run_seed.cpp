@@ -18,7 +18,7 @@ CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Wa
   completed_run.result = sim::scenario::run(loaded.scenario, seed, watcher, settings);
   completed_run.wall_ns =
       static_cast<u64>((std::chrono::steady_clock::now() - begin) / std::chrono::nanoseconds{1});
-  completed_run.nondeterminism_causes_hint = loaded.target.system().nondeterminism_hint();
+  completed_run.nondeterminism_causes_hint = loaded.target.system().traits.nondeterminism_hint;
   return completed_run;
 }
 

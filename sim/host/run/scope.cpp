@@ -37,7 +37,7 @@ OrExit<LoadedScenario> with_json_members(const LoadedScenario& loaded, const std
 OrExit<LoadedScenario> with_scope(OrExit<LoadedScenario> loaded, const sim::Scope& scope) {
   if (!loaded) return loaded;
   const sim::scenario::Scenario& scenario = loaded->scenario;
-  const std::string problem = scenario.system().unsupported_scope(scope);
+  const std::string problem = scenario.system().worlds->unsupported_scope(scope);
   if (!problem.empty()) return std::unexpected(fail_with(problem));
   if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
       !scope.allows_cluster_size(scenario.nodes)) {

@@ -11,9 +11,9 @@
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/search/progress.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

@@ -4,18 +4,18 @@
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/scope.hpp"
-#include "sim/journal/pack.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 
 sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget) {
   const sim::System& system = target.system();
-  system.complete_scope(scope);
-  if (scope.time_scale != Duration{0} || !system.program(target.user_code)) return scope;
+  system.worlds->complete_scope(scope);
+  if (scope.time_scale != Duration{0} || target.user_code == nullptr) return scope;
   const auto measure = [&] {
     sim::discard_stderr();
     start_user_code_watchdog();
-    return pack(system.measure_time_scale(target.user_code, scope));
+    return pack(system.worlds->measure_time_scale(target.user_code, scope));
   };
   const auto start = std::chrono::steady_clock::now();
   const auto result = sim::run_isolated(measure, [&] {

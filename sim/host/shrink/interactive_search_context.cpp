@@ -15,7 +15,7 @@ InteractiveSearchContext::InteractiveSearchContext(const Target& target, u32 max
   // may print in each of thousands of runs.
   uses_external_program = target.kind == &kUserProgramTarget;
   // Each batch of attempts gets new workers, and each worker would have to load the program again.
-  if (sim::system_of(target.user_code).tuning().has_expensive_runs) jobs = 1;
+  if (sim::system_of(target.user_code).tuning.has_expensive_runs) jobs = 1;
   is_quiet = !target.provides(RequiredTarget::built_in_raft);
   pass = "the original run";
   should_continue = [this, budget](const SearchContext&) {

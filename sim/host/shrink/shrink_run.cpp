@@ -29,7 +29,7 @@ using sim::search::ShrinkResult;
 RecordedRun recorded(const LoadedRun& failed_run, const Failure& failure, u64 runs_max,
                      SearchContext& context) {
   const auto& scenario = failed_run.loaded.scenario;
-  const std::size_t long_schedule_steps = scenario.system().tuning().long_schedule_steps;
+  const std::size_t long_schedule_steps = scenario.system().tuning.long_schedule_steps;
   const sim::WorldOptions generated_options = sim::scenario::run_options(scenario, failed_run.seed);
   if (auto before =
           sim::search::recording_from_shrunk_file(scenario, generated_options, failure, context)) {
@@ -165,7 +165,7 @@ std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun&
     const RecordedRun original_run{
         .scenario = scenario, .options = sim::scenario::run_options(scenario, failed_run.seed)};
     shrunk = sim::search::shrink_script(original_run, failure, options, context);
-  } else if (scenario.system().tuning().has_expensive_runs && !scenario.recorded) {
+  } else if (scenario.system().tuning.has_expensive_runs && !scenario.recorded) {
     shrunk = shrink_faults_first(failed_run, failure, options, context);
   } else if (context.uses_external_program && !scenario.recorded) {
     shrunk = shrink_schedule_first(failed_run, failure, options, context);

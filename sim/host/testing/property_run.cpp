@@ -34,7 +34,7 @@ class HostLog final : public RunView::Log {
   }
 
  private:
-  [[nodiscard]] const raft::Log& log() const { return *host_->node->view()->log; }
+  [[nodiscard]] const raft::Log& log() const { return *host_->replica().view()->log; }
   const sim::World* world_ = nullptr;
   const sim::Host* host_ = nullptr;
 };
@@ -50,7 +50,7 @@ RunView::Role role_in_view(raft::Role role) {
 }
 
 RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostLog& log) {
-  const auto raft = host.running ? host.node->view() : std::nullopt;
+  const auto raft = host.running ? host.replica().view() : std::nullopt;
   log.attach(world, !raft ? nullptr : &host);
   if (!raft) return {.id = host.id.value, .log = &log};
   return {.id = host.id.value,
@@ -58,10 +58,10 @@ RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostL
           .term = raft->term.value,
           .vote = raft->vote.value,
           .commit_index = raft->commit.value,
-          .applied_index = host.node->applied_index().value,
-          .state_digest = host.node->state_digest(),
+          .applied_index = host.replica().applied_index().value,
+          .state_digest = host.replica().state_digest(),
           .log = &log,
-          .machine = host.node->user_state_machine()};
+          .machine = host.replica().user_state_machine()};
 }
 
 class PropertyWatcher final : public sim::scenario::Watcher {

@@ -1,6 +1,4 @@
 // The functions of snowflk/testing.hpp. This part runs in the caller's process.
-#include "snowflk/testing.hpp"
-
 #include <cctype>
 #include <filesystem>
 #include <ostream>
@@ -21,6 +19,7 @@
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/swarm/chosen/chosen_world.hpp"
+#include "snowflk/testing.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -40,7 +39,7 @@ std::optional<std::string> validate_test_call(const TestCall& call) {
     return std::string{"time_scale: "} + sim::kInvalidTimeScaleMessage;
   }
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
-  std::string unsupported_reason = sim::system_of(call.raft).white_box_feature_error(
+  std::string unsupported_reason = sim::system_of(call.raft).nodes->white_box_feature_error(
       sim::WhiteBoxFeature::user_property, call.raft);
   if (call.property != nullptr && !unsupported_reason.empty()) return unsupported_reason;
   if (call.raft != nullptr) return sim::invalid(*call.raft);

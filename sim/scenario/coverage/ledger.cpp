@@ -30,18 +30,18 @@ Phases phases_of(const World& world, NodeId id) {
   const NodeId leader = world.leader();
   if (leader.nobody()) set_phase(phases, ProtocolPhase::election);
   if (!world.is_up(id)) return phases;
-  const SimNode& node = *world.host(id).node;
-  if (node.phase() == node::Phase::booting) set_phase(phases, ProtocolPhase::recovery);
+  const Host& host = world.host(id);
+  if (host.node->phase() == node::Phase::booting) set_phase(phases, ProtocolPhase::recovery);
   if (!world.host(id).disk.tasks(bitcask::Lane::log).empty()) {
     set_phase(phases, ProtocolPhase::durability);
   }
   if (is_rotating_files(world, id)) set_phase(phases, ProtocolPhase::rotation);
-  const NodeActivity activity = node.activity();
+  const NodeActivity activity = host.description().activity();
   if (activity.snapshotting) set_phase(phases, ProtocolPhase::snapshot);
   if (activity.merging) set_phase(phases, ProtocolPhase::merge);
   if (activity.installing) set_phase(phases, ProtocolPhase::install);
   if (activity.repairing) set_phase(phases, ProtocolPhase::repair);
-  const auto raft = node.view();
+  const auto raft = host.replica().view();
   if (!raft) return phases;
   const raft::Role role = raft->role;
   if (role != raft::Role::follower && role != raft::Role::leader) {
@@ -52,7 +52,7 @@ Phases phases_of(const World& world, NodeId id) {
   }
   const LogIndex committed = leader.nobody() ? LogIndex{} : world.raft(leader)->commit;
   if (raft->commit < committed) set_phase(phases, ProtocolPhase::commit);
-  if (node.applied_index() < raft->commit) set_phase(phases, ProtocolPhase::apply);
+  if (host.replica().applied_index() < raft->commit) set_phase(phases, ProtocolPhase::apply);
   return phases;
 }
 

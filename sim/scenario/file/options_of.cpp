@@ -177,7 +177,7 @@ WorldOptions fault_free_options(const Scenario& scenario) {
 
 WorldOptions generated_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.mode, *scenario.type);
-  scenario.system().adapt_generated_options(options, scenario.user_code);
+  scenario.system().worlds->adapt_generated_options(options, scenario.user_code);
   swarm::limit_to_scope(scenario.scope, options);
   return options;
 }

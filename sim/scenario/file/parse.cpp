@@ -76,23 +76,23 @@ std::optional<ParseError> find_unsupported_feature(const Scenario& scenario) {
     first_error = ParseError{.line = part.line, .path = part.path, .text = reason};
   };
   for (const Step& step : scenario.initial_snapshot_steps) {
-    record_error(step, system.unsupported_key("snapshot"));
+    record_error(step, system.scripts->unsupported_key("snapshot"));
   }
   for (const Step& step : scenario.script) {
-    record_error(step, system.unsupported_step(step, scenario.user_code));
+    record_error(step, system.scripts->unsupported_step(step, scenario.user_code));
     for (const ScenarioExpectation& expectation : step.expectations()) {
-      record_error(expectation, system.unsupported_expectation(expectation));
+      record_error(expectation, system.scripts->unsupported_expectation(expectation));
     }
   }
   for (const ScenarioExpectation& expectation : scenario.expect) {
-    record_error(expectation, system.unsupported_expectation(expectation));
+    record_error(expectation, system.scripts->unsupported_expectation(expectation));
   }
   return first_error;
 }
 
 /// Checks that "swarm" and "mode" fit together.
 std::optional<ParseError> validate_mode(const Value& file, const Scenario& scenario) {
-  const std::optional<Mode> required_mode = scenario.system().fixed_mode();
+  const std::optional<Mode> required_mode = scenario.system().traits.fixed_mode;
   if (required_mode && scenario.mode != *required_mode) {
     return error_at_key(file, "mode",
                         scenario.user_code->name + " runs only in the mode \"protocol\"");
@@ -192,8 +192,8 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   Scenario scenario;
   scenario.type = names.type = &type;
   scenario.user_code = user_code;
-  scenario.mode = scenario.system().fixed_mode().value_or(scenario.mode);
-  names.custom_message_names = scenario.system().custom_message_names(user_code);
+  scenario.mode = scenario.system().traits.fixed_mode.value_or(scenario.mode);
+  names.custom_message_names = custom_message_names(user_code);
   if (auto failure = validate_top_level(*file, names)) return std::unexpected(*failure);
   read_top_level(*file, scenario);
   if (auto failure = read_scope_keys(*file, scenario)) return std::unexpected(*failure);

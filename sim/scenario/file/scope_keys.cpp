@@ -34,7 +34,7 @@ std::optional<ParseError> check_program_keys(const Value& file, const Scenario& 
                         ? "and no --faults"
                         : "and add --faults " + printable(faults->text, kShownBytes)));
   }
-  if (file.find("program") == nullptr || scenario.system().program(scenario.user_code)) {
+  if (file.find("program") == nullptr || scenario.user_code != nullptr) {
     return std::nullopt;
   }
   const bool is_example = program == "my_raft" || program.ends_with(" my_raft");
@@ -50,7 +50,7 @@ std::optional<ParseError> check_program_keys(const Value& file, const Scenario& 
 std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario) {
   if (auto error = check_program_keys(file, scenario)) return error;
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
-    const std::string reason = scenario.system().unsupported_key(key);
+    const std::string reason = scenario.system().scripts->unsupported_key(key);
     if (file.find(key) != nullptr && !reason.empty()) return error_at_key(file, key, reason);
   }
   Scope& scope = scenario.scope;
@@ -68,7 +68,7 @@ std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario)
     if (!is_valid_time_scale(scope.time_scale)) {
       return error_at_key(file, "time_scale", kInvalidTimeScaleMessage);
     }
-    if (!scenario.system().program(scenario.user_code)) {
+    if (scenario.user_code == nullptr) {
       return error_at_key(file, "time_scale", "a time scale needs a user-supplied Raft or store");
     }
   }
@@ -86,7 +86,7 @@ std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope&
                                                                     const AnyProtocol* user_code) {
   const Scope defaults;
   const std::string_view stage = kStageNames[static_cast<std::size_t>(scope.stage)];
-  const std::string program = system_of(user_code).program(user_code).value_or("");
+  const std::string program = user_code == nullptr ? "" : user_code->command;
   const char* const maelstrom_faults = maelstrom_faults_of(user_code);
   return {
       {"program", program.empty() ? "" : json_text(program)},

@@ -122,7 +122,7 @@ std::string write_with_options(const Scenario& scenario, const WorldOptions& opt
   add("format", fmt::format("{}", kScenarioFormat));
   add("story", json_text(scenario.story));
   add("swarm", "");
-  const std::optional<Mode> required_mode = options.system->fixed_mode();
+  const std::optional<Mode> required_mode = options.system->traits.fixed_mode;
   add("mode", required_mode ? json_text(name_of(*required_mode)) : "");
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) add(key, value);
   add("nodes", fmt::format("{}", options.nodes));
@@ -180,7 +180,8 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   JsonObjectBuilder file;
   file.add("format", fmt::format("{}", kScenarioFormat));
   file.add("story", json_text(scenario.story));
-  if (const auto mode = options.system->fixed_mode()) file.add("mode", json_text(name_of(*mode)));
+  if (const auto mode = options.system->traits.fixed_mode)
+    file.add("mode", json_text(name_of(*mode)));
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
     file.add(key, value);
   }

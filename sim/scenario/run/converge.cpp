@@ -29,7 +29,8 @@ void release_held_events(RunState& run) {
 }
 
 bool inject_permanent_faults(RunState& run) {
-  for (const FaultyNode& faulty : run.world.system().choose_permanent_faults(run.change())) {
+  for (const FaultyNode& faulty :
+       run.world.system().faults->choose_permanent_faults(run.change())) {
     run.controls().fail_permanently(faulty.node, faulty.fault);
   }
   return run.run_scripted_events();
@@ -41,7 +42,8 @@ bool converge(RunState& run) {
   if (run.world.options().safety_only) {
     run.checks->checked().skip("convergence", SkipReason::beyond_bounds);
   }
-  if (!inject_permanent_faults(run) || !run.world.system().prepare_healing(run)) return false;
+  if (!inject_permanent_faults(run) || !run.world.system().checking->prepare_healing(run))
+    return false;
   run.narrate("faults stop: partitions heal, and nodes that are down start");
   run.history_events_at_heal = run.world.history().events();
   release_held_events(run);
@@ -52,7 +54,7 @@ bool converge(RunState& run) {
                                      (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
   if (!run.run_scripted_events()) return false;  // Restarts the nodes that read corrupt data.
-  return run.world.system().converges(run, limit);
+  return run.world.system().checking->converges(run, limit);
 }
 
 bool report_convergence_failure(RunState& run, const std::string& reason) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
+
 #include <fmt/format.h>
+
 #include "core/kv/service.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/scenario/run/run_state.hpp"
@@ -124,7 +126,7 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
       .runs = 1,
       .random_runs = count(is_random),
       .all_fault_runs = count(is_random && options.scope.stage == Stage::everything &&
-                              options.system->expects_crashes(options)),
+                              options.system->faults->expects_crashes(options)),
       .client_runs = count(has_clients && !scenario.verdict &&
                            !bool_member(scenario.file, "expects_unavailability", false)),
       .crash_planned_runs = count(plans_crashes),
@@ -143,7 +145,7 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
     }
   }
   if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
-  if (const auto* states = run.world.system().declared_states(options.user_code)) {
+  if (const auto* states = declared_states(options.user_code)) {
     StateCounts reached = run.checks->reached();
     for (const std::string& name : *states) evidence.states[printable(name)] = reached[name];
     if (is_random) warn_if_unreplicated(run.world, evidence);

@@ -101,7 +101,7 @@ Mismatch raft_state_mismatch(const ScenarioExpectation& expectation, const RaftV
                              expectation.number, comparison->found);
 }
 
-Mismatch field_mismatch(const ScenarioExpectation& expectation, const SimNode& node,
+Mismatch field_mismatch(const ScenarioExpectation& expectation, const ReplicaState& node,
                         const std::string& node_name) {
   constexpr std::size_t kShownBytes = 200;
   if (node.raft() == nullptr) {
@@ -124,7 +124,7 @@ Mismatch value_mismatch(const ScenarioExpectation& expectation, const World& wor
                         const Bindings& bindings) {
   if (expectation.subject == ExpectationKind::state ||
       expectation.subject == ExpectationKind::state_at) {
-    return field_mismatch(expectation, *world.host(node).node, bindings.print(node));
+    return field_mismatch(expectation, world.host(node).replica(), bindings.print(node));
   }
   const auto found = stored_value(world, node, expectation.word);
   if (!found) {
@@ -160,7 +160,8 @@ Mismatch node_mismatch(const ScenarioExpectation& expectation, const World& worl
   }
   if (expectation.subject == ExpectationKind::applied) {
     return expect_equal_number(fmt::format("the applied index of {}", node_name),
-                               expectation.number, world.host(node).node->applied_index().value);
+                               expectation.number,
+                               world.host(node).replica().applied_index().value);
   }
   const auto raft = world.raft(node);
   if (!raft) return fmt::format("{} has not finished recovery from disk", node_name);
@@ -188,12 +189,13 @@ Mismatch values_mismatch(const ScenarioExpectation& expectation, const World& wo
 Mismatch members_mismatch(const ScenarioExpectation& expectation, const World& world,
                           const Bindings& bindings) {
   const NodeId id = bindings.node(expectation.node);
-  const SimNode& node = *world.host(id).node;
+  const ReplicaState& node = world.host(id).replica();
   if (!world.is_up(id) || node.raft() == nullptr) {
     return fmt::format("{} is not running", bindings.print(id));
   }
-  const std::string found =
-      node.status().is_removed ? "removed" : sim::text_of(node.raft()->configuration());
+  const std::string found = world.host(id).description().status().is_removed
+                                ? "removed"
+                                : sim::text_of(node.raft()->configuration());
   const auto mismatch_unless = [&](bool holds, const std::string& expected) -> Mismatch {
     if (holds) return std::nullopt;
     return fmt::format("{} has the configuration \"{}\", expected {}", bindings.print(id), found,
@@ -220,7 +222,7 @@ Mismatch members_mismatch(const ScenarioExpectation& expectation, const World& w
 Mismatch leases_mismatch(const ScenarioExpectation& expectation, const World& world) {
   u64 leases = 0;
   for_each_running_node(world, [&](NodeId node) {
-    const raft::Raft* raft = world.host(node).node->raft();
+    const raft::Raft* raft = world.host(node).replica().raft();
     if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now()))) {
       leases += 1;
     }
@@ -376,7 +378,7 @@ std::string_view role_of(const World& world, NodeId node) {
 }
 
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key) {
-  return world.host(node).node->value_of(world.host(node).disk, key);
+  return world.host(node).description().value_of(world.host(node).disk, key);
 }
 
 std::optional<std::string> expectation_failure(const ScenarioExpectation& expectation,

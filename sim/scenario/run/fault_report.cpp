@@ -155,7 +155,8 @@ std::string format_generated_options(const WorldOptions& options) {
   };
   std::string text = fmt::format("nodes={}", options.nodes);
   for (const auto& [name, value] : values) {
-    if (!options.system->ignores_option(name)) text += fmt::format(" {}={}", name, value);
+    if (std::ranges::count(options.system->traits.ignored_options, name) != 0) continue;
+    text += fmt::format(" {}={}", name, value);
   }
   text += " with";
   for (const EnabledFault& fault : enabled_faults(options)) {

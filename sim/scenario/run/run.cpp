@@ -8,6 +8,7 @@
 #include "sim/base/system.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/state.hpp"
+#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -58,7 +59,8 @@ bool run_after_script(RunState& run) {
   if (script_completed && !check_deferred_faults_fired(run)) return false;
   if (!run.scenario->script.empty()) run.checks->run_crash_recovery_probes(run.world);
   run.checks->check_full_state(run.world);
-  if (run.adopt_checker_violation() || !run.world.system().probe_under_faults(run)) return false;
+  if (run.adopt_checker_violation() || !run.world.system().checking->probe_under_faults(run))
+    return false;
   if ((run.scenario->heal || !script_completed) && !converge(run) && !run.apply_waiver()) {
     return false;
   }
@@ -148,7 +150,7 @@ bool RunState::process_record(const StepRecord& record) {
     return false;
   }
   if (settings.digests_final_state && record.stepped) {
-    world.host(record.node).node->append_calls(calls);
+    world.host(record.node).description().append_calls(calls);
   }
   // Fatal even with checkers disabled: user code cannot continue after an interface violation.
   if (world.violation()) {
@@ -287,13 +289,11 @@ RunResult run_with_options(const Scenario& scenario, const WorldOptions& options
 void start_run(RunState& run, const RunSettings& settings) {
   const WorldOptions& options = run.world.options();
   run.settings = settings;
-  if (settings.copy_every_events != 0) options.system->before_determinism_rerun(options);
-  if (!options.system->copies_cheaply(options)) run.settings.copy_every_events = 0;
-  if (options.system->isolation(options) == Isolation::processes) {
-    options.system->use_process_per_start(options, settings.isolates_nodes);
-  } else if (settings.isolates_nodes) {
-    run.settings.copy_every_events = kEventsPerCopy;
-  }
+  const AnyProtocol* const code = options.user_code;
+  // Some languages randomize map order per process, so a determinism check uses a new process.
+  if (settings.copy_every_events != 0 && code != nullptr && code->renew != nullptr) code->renew();
+  if (!copies_cheaply(code)) run.settings.copy_every_events = 0;
+  if (isolation_of(code) == Isolation::processes) code->isolate(settings.isolates_nodes);
   if (!settings.computes_run_digest) run.change().disable_digest();
   static_cast<void>(execute_script(run));
 }
@@ -329,7 +329,7 @@ RunResult complete_run(RunState& run) {
       .reached = run.checks->reached(),
       .calls = std::move(run.calls),
       .evidence = std::move(evidence),
-      .isolation = options.system->isolation(options)};
+      .isolation = isolation_of(options.user_code)};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -60,7 +60,9 @@ struct RunStateBase {
   bool crash_point_reached = false;  // the crash point was reached; now the cluster must converge
 
   RunStateBase(const Scenario& to_run, const WorldOptions& options, Watcher* observer)
-      : scenario(&to_run), watcher(observer), checks(options.system->make_checks(options)) {
+      : scenario(&to_run),
+        watcher(observer),
+        checks(options.system->checking->make_checks(options)) {
     if (to_run.verdict) checks->expect(to_run.property);
   }
 };

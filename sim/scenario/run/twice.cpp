@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
-#include "sim/trace_file/trace_file.hpp"
+#include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim::scenario {
 
 Violation digest_mismatch(const RunResult& first, const Digest& second) {
   return {.property = kDigestMismatchProperty,
           .sentence = fmt::format("seed {}, run twice, gave two digests: {} and {}", first.seed,
-                                  trace_file::print(first.digest), trace_file::print(second))};
+                                  digest_text(first.digest), digest_text(second))};
 }
 
 std::optional<Violation> compare_repeated_runs(const RunResult& first, const RunResult& second) {

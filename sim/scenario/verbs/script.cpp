@@ -3,11 +3,11 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/log_text.hpp"
 #include "sim/scenario/node_refs.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/scenario/verbs/step_effect.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
-#include "sim/story/entries.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -50,7 +50,7 @@ bool execute(RunState& run, const Step& step) {
 bool waits_after_steps(const RunState& run) {
   const Scenario& scenario = *run.scenario;
   const bool has_exact_times = scenario.recorded && scenario.manual_scheduling.empty() &&
-                               !run.world.system().has_client_latency();
+                               !run.world.system().traits.has_client_latency;
   return scenario.quiesces_after_steps() && !has_exact_times;
 }
 
@@ -81,7 +81,7 @@ void print_logs(RunState& run, std::span<const NodeId> nodes) {
   for (const NodeId node : nodes) {
     const auto raft = run.world.raft(node);
     if (!run.world.is_up(node) || !raft) continue;
-    const std::string log_text = story::log_line(*raft);
+    const std::string log_text = log_line(*raft->log, raft->commit);
     const auto found =
         std::ranges::find(nodes_by_log, log_text, &decltype(nodes_by_log)::value_type::first);
     if (found == nodes_by_log.end()) {
@@ -136,7 +136,7 @@ bool check_deferred_faults_fired(RunState& run) {
 bool begin_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
-  if (!run.world.system().prepare_script(run)) return false;
+  if (!run.world.system().scripts->prepare_script(run)) return false;
   if (scenario.recorded) run.controls().disable_auto_restart();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
   return !waits_after_steps(run) || run_until_quiescent(run);

@@ -10,7 +10,6 @@
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
-#include "sim/story/phrases.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -36,11 +35,12 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words = request.words();
-  if (const auto reason = run.world.system().step_precondition_error(run, step, to);
+  if (const auto reason = run.world.system().scripts->step_precondition_error(run, step, to);
       !reason.empty()) {
     return run.mistake(step, reason);
   }
-  if (const auto reason = run.world.system().why_outside_fault_model(run, step); !reason.empty()) {
+  if (const auto reason = run.world.system().scripts->why_outside_fault_model(run, step);
+      !reason.empty()) {
     run.leave_fault_model(reason);
   }
   std::optional<OperationId>& last = run.last_operation_by_client[request.client];
@@ -50,7 +50,7 @@ bool do_propose(RunState& run, const Step& step) {
   if (!request.name.empty()) run.bindings.bind_proposal(request.name, operation);
   const History& history = run.world.history();
   const Operation& invoked = history.operation(operation);
-  const std::string command = story::format_operation_command(history, invoked);
+  const std::string command = format_operation_command(history, invoked);
   SNOWFLK_ASSERT(invoked.outcome == Outcome::pending);  // The parser validated the command.
   run.narrate(fmt::format("client {} sends {}: {}", invoked.process % kProcessIdStride,
                           run.bindings.print(to), command));

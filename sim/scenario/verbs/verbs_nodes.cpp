@@ -164,7 +164,7 @@ std::string describe_permanent_fault(const RunState& run, const Step& step) {
 // ---- Timers and clocks ----
 
 std::string describe_campaign_step(const RunState& run, const Step& step) {
-  if (!run.world.system().reports_election_timeouts()) {
+  if (!run.world.system().traits.reports_election_timeouts) {
     return "timer fires: " + format_step_nodes(run, step);
   }
   if (step.args<CampaignArgs>().pre_vote) {
@@ -184,7 +184,7 @@ bool do_campaign(RunState& run, const Step& step) {
   const u64 before = run.event_counts.elections_started(node);
   const auto report_campaign_outcome = [&] {
     if (run.event_counts.elections_started(node) == before &&
-        run.world.system().reports_election_timeouts()) {
+        run.world.system().traits.reports_election_timeouts) {
       run.narrate(run.bindings.print(node) + " does not start an election");
     }
     return true;
@@ -200,7 +200,8 @@ bool do_campaign(RunState& run, const Step& step) {
   const bool was_leader = role == "leader";
   const auto heartbeat = [&] {
     const Host& host = run.world.host(node);
-    return host.node->raft() != nullptr ? host.node->raft()->heartbeat_deadline() : host.deadline;
+    return host.replica().raft() != nullptr ? host.replica().raft()->heartbeat_deadline()
+                                            : host.deadline;
   };
   const Instant next = heartbeat();
   for (int at = 0; at < kTimerWakeupsMax && run.event_counts.elections_started(node) == before;
@@ -217,7 +218,8 @@ bool do_compact(RunState& run, const Step& step) {
   const auto& compact = step.args<CompactArgs>();
   for (const NodeId node : nodes_of(run, step)) {
     if (step.all_nodes && (!run.world.is_up(node) || !run.world.members().has(node))) continue;
-    const std::string_view reason = run.world.system().step_precondition_error(run, step, node);
+    const std::string_view reason =
+        run.world.system().scripts->step_precondition_error(run, step, node);
     if (reason.empty()) {
       run.controls().inject_input(node, ScriptedInput::compact, LogIndex{compact.up_to});
     } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), reason))) {
@@ -237,7 +239,7 @@ bool do_wake(RunState& run, const Step& step) {
     return run.mistake(step,
                        fmt::format("the timer of {} is not due yet", run.bindings.print(node)));
   }
-  return run.world.system().wake(run, step, node);
+  return run.world.system().scripts->wake(run, step, node);
 }
 
 Duration clock_jump_duration(const ClockArgs& clock) {

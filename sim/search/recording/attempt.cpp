@@ -4,8 +4,8 @@
 
 #include "sim/base/workers.hpp"
 #include "sim/check/clients/client_history.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::sim::search {
 namespace {

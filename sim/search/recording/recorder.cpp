@@ -71,7 +71,7 @@ void Recorder::narrate(const World& world, std::string_view) { record_healing(wo
 void Recorder::record_healing(const World& world) {
   if (!world.healed() || steps_before_healing_ != SIZE_MAX) return;
   steps_before_healing_ = steps_.size();
-  if (!world.system().supports(FaultClass::disk_full)) return;
+  if (!world.system().faults->supports(FaultClass::disk_full)) return;
   const EventId last = steps_.empty() ? EventId{} : steps_.back().event;
   for (const Verb verb : {Verb::free, Verb::heal_disk}) {
     Step step{verb};
@@ -307,7 +307,8 @@ RecordedRun Recorder::recording(const scenario::Scenario& original, const WorldO
   scenario.held_disk_op_is_in_flight = true;
   scenario.heal = until_healing;
   scenario.manual_scheduling = {"timers", "messages", "disks"};
-  if (options.system->uses_peer_connections()) scenario.manual_scheduling.emplace_back("streams");
+  if (options.system->traits.uses_peer_connections)
+    scenario.manual_scheduling.emplace_back("streams");
   if (read_scheduling_ == ReadScheduling::manual_scheduling) {
     scenario.manual_scheduling.emplace_back("reads");
   }

@@ -3,10 +3,11 @@
 #include <map>
 #include <ranges>
 #include <set>
+
 #include "sim/base/user/user_frame.hpp"
-#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
+#include "sim/state/pack.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -24,9 +25,9 @@ class CauseGraph final : public scenario::Watcher {
   void event(const World& world, const StepRecord& record) override {
     if (!record.stepped || run_.steps_done == 0) return;
     const node::Effects& effects = *record.effects;
-    const bool is_change = !effects.events.empty() || !effects.disk.empty() ||
-                           !effects.replies.empty() ||
-                           world.host(record.node).node->notes(record).is_notable.value_or(false);
+    const bool is_change =
+        !effects.events.empty() || !effects.disk.empty() || !effects.replies.empty() ||
+        world.host(record.node).description().notes(record).is_notable.value_or(false);
     NodeInput input{.event = record.event, .node = record.node, .step = run_.steps_done - 1};
     if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
       input.sent_in_event = record.cause;

@@ -92,7 +92,7 @@ class RandomEdit {
       auto& words = step.args<scenario::RequestArgs>().command;
       const bool is_read = words.size() == 2;
       words = {is_read ? "SET" : "GET", words[1]};
-      const bool is_integer = uses_integers(recording_.options);
+      const bool is_integer = recording_.options.system->traits.needs_integers;
       if (is_read) words.push_back((is_integer ? "100" : "v") + std::to_string(below(10)));
     } else if (step.nodes.size() == 1) {
       step.nodes[0].number = random_node();

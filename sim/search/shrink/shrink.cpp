@@ -47,7 +47,7 @@ class Shrinker {
                &Shrinker::drop_in_flight_ops, &Shrinker::simplify_crashes,
                &Shrinker::send_to_leaders, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     drop_steps(1);
-    if (best_->options.system->tuning().shrinks_by_random_edits) {
+    if (best_->options.system->tuning.shrinks_by_random_edits) {
       run_passes(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     }
     while (!is_budget_exhausted() && (simplify_steps() || merge_deliveries() || unscript_order() ||
@@ -65,7 +65,7 @@ class Shrinker {
   [[nodiscard]] bool is_budget_exhausted() const { return best_.is_budget_exhausted(); }
 
   [[nodiscard]] bool has_expensive_runs() const {
-    return best_->options.system->tuning().has_expensive_runs;
+    return best_->options.system->tuning.has_expensive_runs;
   }
 
   ShrinkResult shrink_fault_script() {

@@ -103,7 +103,7 @@ class WorldShrinker {
   [[nodiscard]] u64 seeds_allowed() const {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
-    return scenario_.system().tuning().seeds_per_reduction;
+    return scenario_.system().tuning.seeds_per_reduction;
   }
 
   /// Ends the fault injection phase at the time of the failure. Returns the number of steps up to
@@ -169,8 +169,7 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
     context.pass = "reducing the cluster and workload";
     shrinker.drop_connection_probe(best);
     shrinker.reset_limits(best);
-    const u64 seeds =
-        round == 0 ? UINT64_MAX : scenario.system().tuning().seeds_per_later_reduction;
+    const u64 seeds = round == 0 ? UINT64_MAX : scenario.system().tuning.seeds_per_later_reduction;
     const bool was_reduced = shrinker.apply_reductions(best, seeds);
     if (round == 0) shrinker.find_earlier_failure(best);
     if (round > 0 && !was_reduced) break;

@@ -34,7 +34,7 @@ void unscript_disk_partly(ShrinkState& best, u32 node) {
 
 bool can_unscript(const ShrinkState& best) {
   if (best.size() <= kReadableStepsMax) return false;
-  if (!best->options.system->tuning().shrinks_event_order) return false;
+  if (!best->options.system->tuning.shrinks_event_order) return false;
   return !best->scenario.manual_scheduling.empty() ||
          count_steps(*best, scenario::Verb::manual_scheduling) != 0;
 }
@@ -71,7 +71,7 @@ void unscript_disks(ShrinkState& best) {
 void unscript_timers(ShrinkState& best) {
   constexpr u64 kWakeStepsMin = 16;
   const bool is_liveness_failure = best.failure().kind == ViolationKind::liveness;
-  if (!is_liveness_failure && !best->options.system->tuning().shrinks_timers) return;
+  if (!is_liveness_failure && !best->options.system->tuning.shrinks_timers) return;
   if (count_steps(*best, scenario::Verb::wake) < kWakeStepsMin) return;
   std::vector<RecordedRun> candidates{with_automatic_timers_from(*best, 0)};
   for (std::size_t from = 1; from < best.size(); from *= 2) {

@@ -1,6 +1,7 @@
 // Generates client options, and defines the workloads shared by several stress profiles.
 #include <algorithm>
 
+#include "core/kv/service.hpp"
 #include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 

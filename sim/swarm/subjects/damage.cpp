@@ -1,4 +1,5 @@
 // Generator steps and stress profiles for disk corruption and data loss.
+#include "core/kv/service.hpp"
 #include "sim/base/log_uniform.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 

@@ -20,7 +20,7 @@ Violation bookkeeping_violation(const StepView& view, const char* rule,
 
 /// A follower in the leader's term must durably have the entry at its match index.
 Finding check_match_index(const StepView& view, const Host& peer) {
-  const raft::Raft* raft = peer.running ? peer.node->raft() : nullptr;
+  const raft::Raft* raft = peer.running ? peer.replica().raft() : nullptr;
   if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
   if (peer.rolled_back || peer.wiped || peer.disk.counters().ignored_syncs != 0) {
     return view.skip("true_beliefs", SkipReason::damaged_disk);
@@ -28,7 +28,8 @@ Finding check_match_index(const StepView& view, const Host& peer) {
   view.mark_property_checked("true_beliefs");
   const LogIndex match = view.raft->progress(peer.id).match_index;
   const Term term = view.log->term_at(match);
-  if (raft->log().contains(match, term) && peer.node->durable_index() >= match) return std::nullopt;
+  if (raft->log().contains(match, term) && peer.replica().durable_index() >= match)
+    return std::nullopt;
   return bookkeeping_violation(
       view, "log", fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
 }

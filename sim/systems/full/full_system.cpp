@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "core/node/membership/versions.hpp"
+#include "sim/base/property_spec.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/faults/common_faults.hpp"
 #include "sim/swarm/table.hpp"
 #include "sim/systems/full/check/full_checks.hpp"
@@ -12,6 +14,7 @@
 #include "sim/systems/full/faults/replacement.hpp"
 #include "sim/systems/full/node/coverage.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/starting_log.hpp"
 #include "sim/systems/full/probes/connection_order.hpp"
 #include "sim/systems/full/verbs/compaction.hpp"
 
@@ -22,7 +25,7 @@ namespace {
 bool is_cluster_still_forming(const World& world) {
   if (!world.options().faults.waits_for_bootstrap) return false;
   const auto uses_initial_version = [&](const Host& node_host) {
-    return full_node(node_host).versions().in_use(node_host.node->applied_index()) >=
+    return full_node(node_host).versions().in_use(node_host.replica().applied_index()) >=
            lowest_initial_version(world.options());
   };
   const auto initial_members =
@@ -46,24 +49,30 @@ bool can_tolerate_corruption(const World& world) {
   return world.is_majority(fault_free_nodes);
 }
 
-class FullSystem final : public System {
+class FullNodes final : public NodeFactory {
  public:
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
     return std::make_unique<FullNode>(options, id);
   }
-  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
-    return make_full_checks(options);
+  void prepare_disk(const WorldOptions& options, NodeId id, Disk& disk) const override {
+    if (id.value > options.start.size() || id.value > initial_member_count(options)) return;
+    preload_directory(id, options.start[id.value - 1], options, disk);
   }
-  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
-    using enum PropertyFamily;
-    return family == raft || family == core_raft || family == full;
+  [[nodiscard]] std::optional<std::string> settings_error(
+      const WorldOptions& options) const override {
+    return node::invalid(node_options(options, NodeId{1}));
   }
-  [[nodiscard]] bool uses_peer_connections() const override { return true; }
-  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
-    return CommandMix::all;
-  }
+};
 
+class FullWorlds final : public WorldRules {
+ public:
+  [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
+    std::string why = WorldRules::unsupported_scope(scope);
+    if (!why.empty() || !scope.limits_cluster_size()) return why;
+    return "--nodes needs your own Raft or Raft-only nodes (--mode protocol, or --without "
+           "whole in a hunt); for full nodes, write a scenario with \"swarm\": true and \"nodes\"";
+  }
   /// Adjusts the timeouts so that "broadcastTime << electionTimeout" (Raft paper, §5.6).
   void repair_mutated_options(const WorldOptions& /*before*/,
                               WorldOptions& options) const override {
@@ -79,7 +88,19 @@ class FullSystem final : public System {
       time->value -= time->value % options.clock.tick.value;
     }
   }
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    if (options.nodes < 3 || options.type->newest_version() > 1) return;
+    const auto profiles = swarm::stress_profiles();
+    WorldOptions profiled_options = options;
+    profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt),
+                                               profiled_options);
+    if (members_may_change(options)) profiled_options.nodes = options.nodes;
+    options = profiled_options;
+  }
+};
 
+class FullFaults final : public FaultModel {
+ public:
   [[nodiscard]] const FaultEffect* fault_effect(FaultClass kind) const override {
     return find_effect(kind, {network_faults(), host_faults(), disk_faults(), operator_faults()});
   }
@@ -91,7 +112,13 @@ class FullSystem final : public System {
     return is_cluster_still_forming(world) ? std::vector<FaultyNode>{}
                                            : choose_faulty_minority(world, {});
   }
+};
 
+class FullChecking final : public Checking {
+ public:
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return make_full_checks(options);
+  }
   [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
     const WorldOptions& options = run.world.options();
     if (!options.node.runs_connection_probe || options.type != &kv::key_value_type()) return true;
@@ -106,35 +133,19 @@ class FullSystem final : public System {
   [[nodiscard]] const ConvergenceRules& convergence_rules() const override {
     return full_convergence_rules();
   }
-
-  [[nodiscard]] SearchTuning tuning() const override {
-    return {.search_crash_probe_budget_ppm = kMillion / 2};
-  }
-  void apply_profile(u32 number, WorldOptions& options) const override {
-    if (options.nodes < 3 || options.type->newest_version() > 1) return;
-    const auto profiles = swarm::stress_profiles();
-    WorldOptions profiled_options = options;
-    profiles[number % profiles.size()].profile(stream_of(number, 0, Stream::hunt),
-                                               profiled_options);
-    if (members_may_change(options)) profiled_options.nodes = options.nodes;
-    options = profiled_options;
-  }
   [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
     return hunt::make_full_coverage();
   }
+};
 
-  [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
-    std::string why = System::unsupported_scope(scope);
-    if (!why.empty() || !scope.limits_cluster_size()) return why;
-    return "--nodes needs your own Raft or Raft-only nodes (--mode protocol, or --without "
-           "whole in a hunt); for full nodes, write a scenario with \"swarm\": true and \"nodes\"";
-  }
+class FullScripts final : public ScriptRules {
+ public:
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     if (key == "snapshot") return {};
     return key.starts_with("nodes") ? "this key needs Raft-only nodes" : kKeyNeedsUserCode;
   }
   [[nodiscard]] bool prepare_script(scenario::RunState& run) const override {
-    return run.scenario->initial_snapshot_steps.empty() ? System::prepare_script(run)
+    return run.scenario->initial_snapshot_steps.empty() ? ScriptRules::prepare_script(run)
                                                         : compact_starting_logs(run);
   }
   [[nodiscard]] std::string_view step_precondition_error(const scenario::RunState& run,
@@ -161,7 +172,18 @@ class FullSystem final : public System {
 }  // namespace
 
 const System& full_system() {
-  static const FullSystem kSystem;
+  using enum PropertyFamily;
+  static const System kSystem{
+      .nodes = instance_of<FullNodes>(),
+      .make_workload = make_command_workload<CommandMix::all>,
+      .checking = instance_of<FullChecking>(),
+      .worlds = instance_of<FullWorlds>(),
+      .faults = instance_of<FullFaults>(),
+      .scripts = instance_of<FullScripts>(),
+      .traits = {.property_families = {raft, core_raft, full},
+                 .replicates_user_types = true,
+                 .uses_peer_connections = true},
+      .tuning = {.has_option_profiles = true, .search_crash_probe_budget_ppm = kMillion / 2}};
   return kSystem;
 }
 

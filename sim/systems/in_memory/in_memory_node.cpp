@@ -88,9 +88,8 @@ std::optional<std::optional<std::string>> InMemoryNode::value_of(const Disk& /*d
   return found == registers_.values().end() ? std::nullopt : std::optional{found->second};
 }
 
-std::vector<std::byte> InMemoryNode::command_at(const Disk& /*disk*/, LogIndex index) const {
-  const Bytes command = as_bytes(commands_[index.value - 1]);
-  return {command.begin(), command.end()};
+std::string InMemoryNode::describe_command(const Disk& /*disk*/, LogIndex index) const {
+  return format_payload(options_.type, as_bytes(commands_[index.value - 1]));
 }
 
 }  // namespace snowflk::sim

@@ -8,11 +8,12 @@
 
 #include "sim/state/walk.hpp"
 #include "sim/systems/in_memory/registers.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim {
 
-class InMemoryNode : public SimNode {
+class InMemoryNode : public SimNode, public ReplicaState, public NodeDescription {
  public:
   InMemoryNode(const WorldOptions& world, NodeId id)
       : options_(node_options(world, id)), storage_(world, id) {}
@@ -23,7 +24,8 @@ class InMemoryNode : public SimNode {
   void on_events(World& world, Host& host, std::span<const node::Event> events) override;
   void on_disk_done() override { storage_.on_synced(); }
 
-  [[nodiscard]] const node::Options& options() const override { return options_; }
+  [[nodiscard]] const ReplicaState& replica() const final { return *this; }
+  [[nodiscard]] const NodeDescription& description() const final { return *this; }
   [[nodiscard]] node::Phase phase() const override {
     return incarnation_.value == 0 ? node::Phase::booting : node::Phase::running;
   }
@@ -34,8 +36,9 @@ class InMemoryNode : public SimNode {
   [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 max_keys) const override;
   [[nodiscard]] std::optional<std::optional<std::string>> value_of(
       const Disk& disk, std::string_view key) const override;
-  [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
+  [[nodiscard]] std::string describe_command(const Disk& disk, LogIndex index) const override;
 
+  [[nodiscard]] const node::Options& options() const { return options_; }
   [[nodiscard]] const StableStorage& storage() const { return storage_; }
   /// The local time at which this node last received a frame from `peer`.
   [[nodiscard]] Instant last_frame_time_from(NodeId peer) const {

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/kv/service.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "sim/world/world.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -24,14 +26,11 @@ void find_difference(const Group& requested, const Group& supported, std::string
 
 }  // namespace
 
-std::optional<Mode> InMemorySystem::fixed_mode() const {
-  for (const SimModeSpec& row : kSimModeSpecs) {
-    if (&row.system() == this) return mode_named(row.name);
-  }
-  return Mode::protocol;  // User-supplied nodes always run in protocol mode.
+std::optional<std::string> InMemoryNodes::settings_error(const WorldOptions& options) const {
+  return node::invalid(node_options(options, NodeId{1}));
 }
 
-void InMemorySystem::restrict_options(WorldOptions& options) const {
+void InMemoryWorlds::restrict_options(WorldOptions& options) const {
   options.versions.clear();
   options.disk = {.write_mean = options.disk.write_mean,
                   .sync_mean = options.disk.sync_mean,
@@ -39,7 +38,7 @@ void InMemorySystem::restrict_options(WorldOptions& options) const {
                   .queued_counts_as_in_flight = options.disk.queued_counts_as_in_flight};
   FaultOptions& faults = options.faults;
   for (const FaultClassSpec& row : kFaultClassSpecs) {
-    if (!supports(row.kind)) faults.*row.every = Duration{0};
+    if (!options.system->faults->supports(row.kind)) faults.*row.every = Duration{0};
   }
   faults.wrong_members_ppm = faults.permanent_stall_ppm = 0;
   faults.waits_for_bootstrap = false;
@@ -50,7 +49,7 @@ void InMemorySystem::restrict_options(WorldOptions& options) const {
   node.initial_members = node.randomized_settings_ppm = node.crash_probe_budget_ppm = 0;
 }
 
-std::optional<std::string> InMemorySystem::unsupported_option(const WorldOptions& options) const {
+std::optional<std::string> InMemoryWorlds::unsupported_option(const WorldOptions& options) const {
   const kv::Service& service = kv::service_of(options.type);
   if (service.type() != nullptr) {
     return fmt::format("Raft-only nodes cannot replicate {}: that needs full nodes",
@@ -62,7 +61,8 @@ std::optional<std::string> InMemorySystem::unsupported_option(const WorldOptions
   for (const StartingLog& start : options.start) {
     if (!start.members.empty()) key = "start.members";
   }
-  if (!has_properties(PropertyFamily::raft) && !options.start.empty()) key = "start";
+  if (!options.system->has_properties(PropertyFamily::raft) && !options.start.empty())
+    key = "start";
   find_difference(options.network, supported.network, key);
   find_difference(options.disk, supported.disk, key);
   find_difference(options.faults, supported.faults, key);
@@ -73,13 +73,7 @@ std::optional<std::string> InMemorySystem::unsupported_option(const WorldOptions
                      options.user_code != nullptr ? options.user_code->name : "Raft-only nodes");
 }
 
-bool InMemorySystem::ignores_option(std::string_view name) const {
-  constexpr std::array kFullNodeOnlyOptions{"read",    "full",  "park", "request",
-                                            "segment", "batch", "cache"};
-  return std::ranges::count(kFullNodeOnlyOptions, name) != 0;
-}
-
-void InMemorySystem::repair_mutated_options(const WorldOptions& before,
+void InMemoryWorlds::repair_mutated_options(const WorldOptions& before,
                                             WorldOptions& options) const {
   // Keep the timeouts unchanged, because a user's Raft may hard-code them.
   options.node.election_timeout_min = before.node.election_timeout_min;
@@ -90,35 +84,29 @@ void InMemorySystem::repair_mutated_options(const WorldOptions& before,
   restrict_options(options);
 }
 
-void InMemorySystem::route_clients(World& world) const {
-  u32 leaders = 0;
-  for (const Host& node_host : world.supervisor().hosts()) {
-    const auto raft = node_host.node->view();
-    if (node_host.running && raft && raft->role == raft::Role::leader) {
-      leaders |= node_mask_of(node_host.id);
-    }
-  }
-  world.clients().route_writes_to(leaders);
-}
-
-bool InMemorySystem::can_crash_at_effect(std::string_view effect) const {
+bool InMemoryFaults::can_crash_at_effect(std::string_view effect) const {
   return effect == "sync" || effect.starts_with("request_vote") ||
          effect.starts_with("append_entries");
 }
 
 // Excludes full and stalled disks, which in-memory nodes cannot detect.
-std::vector<FaultyNode> InMemorySystem::choose_permanent_faults(World& world) const {
+std::vector<FaultyNode> InMemoryFaults::choose_permanent_faults(World& world) const {
   return choose_faulty_minority(world, {PermanentFault::disk_full, PermanentFault::disk_stalled});
 }
 
-// In-memory nodes run much faster than full nodes, so searches can afford more runs.
-SearchTuning InMemorySystem::tuning() const {
-  return {.has_option_profiles = false,
-          .steps_per_work_unit = 3,
-          .seeds_per_reduction = 400,
-          .seeds_per_later_reduction = 400,
-          .long_schedule_steps = 300,
-          .shrinks_event_order = false};
+System in_memory_defaults() {
+  return {.worlds = instance_of<InMemoryWorlds>(),
+          .faults = instance_of<InMemoryFaults>(),
+          .traits = {.fixed_mode = Mode::protocol,
+                     .ignored_options = {"read", "full", "park", "request", "segment", "batch",
+                                         "cache"},
+                     .routes_writes_to_leaders = true},
+          // In-memory nodes run much faster than full nodes, so searches can afford more runs.
+          .tuning = {.steps_per_work_unit = 3,
+                     .seeds_per_reduction = 400,
+                     .seeds_per_later_reduction = 400,
+                     .long_schedule_steps = 300,
+                     .shrinks_event_order = false}};
 }
 
 }  // namespace snowflk::sim

@@ -1,29 +1,35 @@
-// Base class of systems with in-memory nodes, which have no files, operator actions or upgrades.
+// The parts that systems with in-memory nodes share. These nodes have no files, operator actions or
+// upgrades.
 #pragma once
 
-#include "core/kv/service.hpp"
 #include "sim/base/system.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace snowflk::sim {
 
-class InMemorySystem : public System {
+class InMemoryNodes : public NodeFactory {
  public:
-  [[nodiscard]] std::optional<Mode> fixed_mode() const override;
-  [[nodiscard]] bool can_replicate(const machine::Type& type) const override {
-    return &type == &kv::key_value_type();
-  }
+  [[nodiscard]] std::optional<std::string> settings_error(
+      const WorldOptions& options) const override;
+};
+
+class InMemoryWorlds : public WorldRules {
+ public:
   void restrict_options(WorldOptions& options) const override;
   [[nodiscard]] std::optional<std::string> unsupported_option(
       const WorldOptions& options) const override;
-  [[nodiscard]] bool ignores_option(std::string_view name) const override;
   void repair_mutated_options(const WorldOptions& before, WorldOptions& options) const override;
-  void route_clients(World& world) const override;
+};
+
+class InMemoryFaults : public FaultModel {
+ public:
   [[nodiscard]] bool can_crash_at_effect(std::string_view effect) const override;
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override;
-  [[nodiscard]] SearchTuning tuning() const override;
+};
 
-  // Defined in script_limits.cpp.
+/// Defined in script_limits.cpp.
+class InMemoryScripts : public ScriptRules {
+ public:
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override;
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
                                              const AnyProtocol* user_code) const override;
@@ -37,5 +43,8 @@ class InMemorySystem : public System {
   /// Encodes a command; empty if it is invalid.
   static std::vector<std::byte> encode_or_empty(std::span<const std::string_view> words);
 };
+
+/// A starting point, without nodes, workload, checking and scripts.
+System in_memory_defaults();
 
 }  // namespace snowflk::sim

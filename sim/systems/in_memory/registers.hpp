@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/machine/reply.hpp"
-#include "sim/base/raft_view.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/systems/in_memory/in_memory_step.hpp"
 
 namespace snowflk::sim {

@@ -80,12 +80,12 @@ std::string full_nodes_required_error(std::string_view key) {
 
 }  // namespace
 
-std::string InMemorySystem::unsupported_key(std::string_view key) const {
+std::string InMemoryScripts::unsupported_key(std::string_view key) const {
   return key == "snapshot" ? full_nodes_required_error(key) : "";
 }
 
-std::string InMemorySystem::unsupported_step(const scenario::Step& step,
-                                             const AnyProtocol* user_code) const {
+std::string InMemoryScripts::unsupported_step(const scenario::Step& step,
+                                              const AnyProtocol* user_code) const {
   if (const auto key = full_node_only_key(step); !key.empty()) {
     return full_nodes_required_error(key);
   }
@@ -93,7 +93,7 @@ std::string InMemorySystem::unsupported_step(const scenario::Step& step,
   return unsupported_command(step.args<scenario::RequestArgs>().words(), user_code);
 }
 
-std::string InMemorySystem::unsupported_expectation(
+std::string InMemoryScripts::unsupported_expectation(
     const scenario::ScenarioExpectation& expectation) const {
   using enum scenario::ExpectationKind;
   if (std::ranges::count(std::array{members, voters, joint, leases}, expectation.subject) == 0) {
@@ -102,7 +102,7 @@ std::string InMemorySystem::unsupported_expectation(
   return full_nodes_required_error(name_of(expectation.subject));
 }
 
-std::vector<std::byte> InMemorySystem::encode_or_empty(std::span<const std::string_view> words) {
+std::vector<std::byte> InMemoryScripts::encode_or_empty(std::span<const std::string_view> words) {
   std::vector<std::byte> command;
   if (!kv::encode_command(words, command)) command.clear();
   return command;

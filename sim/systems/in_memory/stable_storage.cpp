@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sim/disk/starting_log.hpp"
+#include "sim/systems/raft/node_options.hpp"
 
 namespace snowflk::sim {
 

@@ -5,8 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/property_spec.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/maelstrom/maelstrom_node.hpp"
 #include "sim/systems/maelstrom/maelstrom_worlds.hpp"
@@ -56,38 +58,23 @@ void add_thread_states(const World& world, Violation& violation) {
   if (!text.empty()) violation.details += "the threads at the end:\n" + text;
 }
 
-class MaelstromSystem final : public StoreSystem {
+class MaelstromNodes final : public StoreNodes {
  public:
-  [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
-    return invalid(fault_model_of(code));
-  }
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
     return std::make_unique<MaelstromNode>(options, id);
   }
-  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
-    return std::make_unique<MaelstromChecks>(options);
+  [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
+    return invalid(fault_model_of(code));
   }
-  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
-    return CommandMix::integer_registers;
-  }
-  [[nodiscard]] bool starts_clocks_at_zero() const override { return true; }
-  // Without latency, a script can repeat a run's requests at their exact times.
-  [[nodiscard]] bool has_client_latency() const override { return false; }
-  void limit_to_fault_model(WorldOptions& options) const override {
-    StoreSystem::limit_to_fault_model(options);
-    options.faults.client_cut_every = Duration{0};  // It would delay requests.
-  }
-  [[nodiscard]] Isolation isolation(const WorldOptions& /*options*/) const override {
-    return Isolation::none;  // Each node has its own process anyway.
-  }
+};
+
+class MaelstromWorlds final : public StoreWorlds {
+ public:
   // A scenario's clocks drift by default, but that needs --faults drift.
   void restrict_options(WorldOptions& options) const override {
-    StoreSystem::restrict_options(options);
+    StoreWorlds::restrict_options(options);
     if (fault_model_of(options).drift_ppm == 0) options.clock.drift_ppm_max = 0;
-  }
-  [[nodiscard]] bool ignores_option(std::string_view name) const override {
-    return name == "election" || name == "heartbeat" || StoreSystem::ignores_option(name);
   }
   // Few of these programs are written for one or two nodes, and each node costs a process.
   void complete_scope(Scope& scope) const override {
@@ -95,23 +82,23 @@ class MaelstromSystem final : public StoreSystem {
     scope.nodes_min = 3;
     scope.nodes_max = 5;
   }
-
   // A store's worlds get a profile half of the time. Here, seven in eight do.
   void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
-    StoreSystem::adapt_generated_options(options, user_code);
+    StoreWorlds::adapt_generated_options(options, user_code);
     Prng prng = stream_of(options.seed, 2, Stream::swarm_protocol);
     if (prng.chance({3, 4})) apply_profile(static_cast<u32>(prng.next()), options);
   }
   void apply_profile(u32 number, WorldOptions& options) const override {
     swarm::apply_maelstrom_profile(number, options);
   }
-  [[nodiscard]] SearchTuning tuning() const override {
-    SearchTuning tuning = StoreSystem::tuning();
-    tuning.has_expensive_runs = true;
-    tuning.shrinks_by_random_edits = false;
-    return tuning;
-  }
+};
 
+class MaelstromFaults final : public StoreFaults {
+ public:
+  void limit_to_fault_model(WorldOptions& options) const override {
+    StoreFaults::limit_to_fault_model(options);
+    options.faults.client_cut_every = Duration{0};  // It would delay requests.
+  }
   // The node that replies may only have forwarded the request, so guess the leader from traffic.
   [[nodiscard]] NodeId fault_target(const World& world) const override {
     const auto last_broadcast = [](const Host& host) {
@@ -119,7 +106,7 @@ class MaelstromSystem final : public StoreSystem {
     };
     const auto& hosts = world.supervisor().hosts();
     const Host& sender = *std::ranges::max_element(hosts, {}, last_broadcast);
-    return last_broadcast(sender) == VirtualTime{} ? StoreSystem::fault_target(world) : sender.id;
+    return last_broadcast(sender) == VirtualTime{} ? StoreFaults::fault_target(world) : sender.id;
   }
   // Most partitions isolate one node. A leader that keeps a follower is just as important.
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
@@ -127,7 +114,7 @@ class MaelstromSystem final : public StoreSystem {
         std::has_single_bit(fault.side)) {
       fault.side |= 1U << (mix64(static_cast<u64>(world.now().value)) % world.size());
     }
-    return StoreSystem::admit_fault(world, fault);
+    return StoreFaults::admit_fault(world, fault);
   }
   [[nodiscard]] bool expects_crashes(const WorldOptions& options) const override {
     return fault_model_of(options).down != 0;
@@ -142,10 +129,16 @@ class MaelstromSystem final : public StoreSystem {
     const u64 choice = world.faults().target_stream(fault.kind).below(effects.size());
     return *std::next(effects.begin(), static_cast<std::ptrdiff_t>(choice));
   }
+};
 
+class MaelstromChecking final : public StoreChecking {
+ public:
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<MaelstromChecks>(options);
+  }
   // A deadlock that spares some threads shows only as a lack of progress.
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
-    if (StoreSystem::converges(run, limit)) return true;
+    if (StoreChecking::converges(run, limit)) return true;
     if (run.violation && run.violation->property == "convergence") {
       add_thread_states(run.world, *run.violation);
     }
@@ -164,22 +157,36 @@ class MaelstromSystem final : public StoreSystem {
              "control (docs/test/YOUR_SYSTEM.md).\n";
     }
     if (violation.property == "message_storm") return violation.details;
-    if (violation.property != "convergence") return StoreSystem::violation_notes(violation);
+    if (violation.property != "convergence") return StoreChecking::violation_notes(violation);
     return violation.details +
            "the rule: After the faults stop, the nodes serve the read, write and cas requests of "
            "lin-kv, the only Maelstrom workload that snowflk runs.\n";
-  }
-  [[nodiscard]] std::string_view bisect_caveat() const override { return {}; }
-  [[nodiscard]] std::string_view replay_caveat() const override {
-    return "note: A native program also needs the same libraries and environment variables, "
-           "such as RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
   }
 };
 
 }  // namespace
 
-const UserSystem& maelstrom_system() {
-  static const MaelstromSystem kSystem;
+const System& maelstrom_system() {
+  static const System kSystem = [] {
+    System system = user_store_system();
+    system.nodes = instance_of<MaelstromNodes>();
+    system.make_workload = make_command_workload<CommandMix::integer_registers>;
+    system.checking = instance_of<MaelstromChecking>();
+    system.worlds = instance_of<MaelstromWorlds>();
+    system.faults = instance_of<MaelstromFaults>();
+    SystemTraits& traits = system.traits;
+    traits.ignored_options.insert(traits.ignored_options.end(), {"election", "heartbeat"});
+    traits.starts_clocks_at_zero = traits.needs_integers = true;
+    // Without latency, a script can repeat a run's requests at their exact times.
+    traits.has_client_latency = false;
+    traits.bisect_caveat = {};
+    traits.replay_caveat =
+        "note: A native program also needs the same libraries and environment variables, such as "
+        "RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
+    system.tuning.has_expensive_runs = true;
+    system.tuning.shrinks_by_random_edits = false;
+    return system;
+  }();
   return kSystem;
 }
 

@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-const UserSystem& maelstrom_system();
+const System& maelstrom_system();
 
 /// What such a node says before it describes its threads, if that applies.
 inline constexpr std::string_view kNoInitReply = "has not answered init; does it flush its output?";

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/node/replication/durability_gate.hpp"
-#include "sim/base/raft_view.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/systems/in_memory/registers.hpp"
 
 namespace snowflk::sim {

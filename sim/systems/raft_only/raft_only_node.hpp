@@ -14,6 +14,10 @@ class RaftOnlyNode final : public InMemoryNode {
   }
   void walk(state::Visitor& visitor) const override { walk_with_core(visitor, core_); }
   [[nodiscard]] const raft::Raft* raft() const override { return core_ ? &core_->raft() : nullptr; }
+  bool forge(ForgedMessage kind, NodeId from, Bytes sent,
+             std::vector<std::byte>& frame) const override {
+    return forge_message(kind, raft(), options().version, from, sent, frame);
+  }
 
  protected:
   void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override {

@@ -1,6 +1,8 @@
 // The System implementation for Raft-only nodes (--mode protocol). Without the storage engine,
 // these simulate much faster than full nodes.
+#include "sim/base/property_spec.hpp"
 #include "sim/check/convergence/participants.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/systems/core_raft/core_checks.hpp"
 #include "sim/systems/in_memory/in_memory_system.hpp"
 #include "sim/systems/in_memory/raft_convergence.hpp"
@@ -23,29 +25,29 @@ bool check_core_raft_serving(scenario::RunState& run, VirtualTime limit) {
   return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));
 }
 
-class RaftOnlySystem final : public InMemorySystem {
+class RaftOnlyNodes final : public InMemoryNodes {
  public:
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
     return std::make_unique<RaftOnlyNode>(options, id);
   }
+};
+
+class RaftOnlyChecking final : public Checking {
+ public:
   [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
     return std::make_unique<CoreRaftChecks>(options);
-  }
-  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
-    using enum PropertyFamily;
-    return family == raft || family == core_raft || family == in_memory_raft;
-  }
-  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
-    return CommandMix::get_and_set;
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return in_memory_raft_converges(run, limit, check_core_raft_serving);
   }
+};
 
+class RaftOnlyScripts final : public InMemoryScripts {
+ public:
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     return key == "stage" || key == "waive" ? kKeyNeedsUserCode
-                                            : InMemorySystem::unsupported_key(key);
+                                            : InMemoryScripts::unsupported_key(key);
   }
 
  protected:
@@ -59,7 +61,16 @@ class RaftOnlySystem final : public InMemorySystem {
 }  // namespace
 
 const System& raft_only_system() {
-  static const RaftOnlySystem kSystem;
+  static const System kSystem = [] {
+    using enum PropertyFamily;
+    System system = in_memory_defaults();
+    system.nodes = instance_of<RaftOnlyNodes>();
+    system.make_workload = make_command_workload<CommandMix::get_and_set>;
+    system.checking = instance_of<RaftOnlyChecking>();
+    system.scripts = instance_of<RaftOnlyScripts>();
+    system.traits.property_families = {raft, core_raft, in_memory_raft};
+    return system;
+  }();
   return kSystem;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/user/user_node.hpp"
@@ -27,7 +28,7 @@ class TimeScaleCalibration final : private scenario::Watcher {
 
     phase_start_ = run_.world.now();
     last_new_action_at_ = Duration{0};
-    if (run_.world.system().may_lose_messages(run_.world.options())) {
+    if (run_.world.system().faults->may_lose_messages(run_.world.options())) {
       for (const NodeId node : run_.world.nodes()) run_.controls().split(node_mask_of(node));
     }
     probe(kEventsWhilePartitionedMax, false);
@@ -84,7 +85,7 @@ class TimeScaleCalibration final : private scenario::Watcher {
   }
 
   void write_to(NodeId node) {
-    const bool is_integer = uses_integers(run_.world.options());
+    const bool is_integer = run_.world.system().traits.needs_integers;
     const std::string value = std::to_string(writes_.size() + (is_integer ? 1 : 0));
     const std::array<std::string_view, 3> words{"SET", is_integer ? "1" : "k0", value};
     writes_.emplace_back(node, run_.controls().propose(node, words, kTimeScaleMax));

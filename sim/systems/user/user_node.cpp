@@ -29,7 +29,9 @@ void UserNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& trigger
   if (nodes_down_max(fault_model_of(*user_code_), nodes) < nodes) triggers.disarm_random_triggers();
 }
 
-bool UserNode::may_restart() const { return fault_model_of(*user_code_).restarts; }
+NodeTraits UserNode::traits() const {
+  return {.may_restart = fault_model_of(*user_code_).restarts};
+}
 
 void UserNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   calls_.clear();

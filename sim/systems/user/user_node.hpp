@@ -12,7 +12,7 @@ class UserNode : public InMemoryNode, protected UserBinding {
       : InMemoryNode(world, id), user_code_(world.user_code) {}
 
   void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
-  [[nodiscard]] bool may_restart() const override;
+  [[nodiscard]] NodeTraits traits() const override;
   /// A recovering node counts as down in the fault model.
   [[nodiscard]] virtual bool is_recovering() const { return false; }
   /// The longest timer that the node has set since it started.

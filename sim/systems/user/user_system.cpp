@@ -29,15 +29,15 @@ std::string_view builtin_raft_only_key(const scenario::Step& step) {
 
 }  // namespace
 
-std::string UserSystem::unsupported_step(const scenario::Step& step,
-                                         const AnyProtocol* user_code) const {
+std::string UserScripts::unsupported_step(const scenario::Step& step,
+                                          const AnyProtocol* user_code) const {
   const std::string_view key = builtin_raft_only_key(step);
-  if (key.empty()) return InMemorySystem::unsupported_step(step, user_code);
+  if (key.empty()) return InMemoryScripts::unsupported_step(step, user_code);
   return fmt::format("\"{}\" needs snowflk's own Raft, and this program runs {}", key,
                      user_code->name);
 }
 
-std::optional<std::string> UserSystem::user_code_error(const AnyProtocol& code) const {
+std::optional<std::string> UserNodes::user_code_error(const AnyProtocol& code) const {
   const std::vector<std::string>& names = code.messages;
   const std::string list_name =
       code.command.empty() ? code.name + "::messages" : "the greeting's list of messages";
@@ -62,8 +62,8 @@ std::optional<std::string> UserSystem::user_code_error(const AnyProtocol& code) 
   return invalid(fault_model_of(code));
 }
 
-void UserSystem::restrict_options(WorldOptions& options) const {
-  InMemorySystem::restrict_options(options);
+void UserWorlds::restrict_options(WorldOptions& options) const {
+  InMemoryWorlds::restrict_options(options);
   options.network.forged_message_ppm = 0;
   const stores::Survives fault_model = fault_model_of(options);
   if (has_recovery_time_bound(fault_model)) {
@@ -71,12 +71,12 @@ void UserSystem::restrict_options(WorldOptions& options) const {
   }
 }
 
-MeasuredTimeScale UserSystem::measure_time_scale(const AnyProtocol* user_code,
+MeasuredTimeScale UserWorlds::measure_time_scale(const AnyProtocol* user_code,
                                                  const Scope& scope) const {
   return calibrate_time_scale(*user_code, scope);
 }
 
-void UserSystem::apply_time_scale(WorldOptions& options) const {
+void UserWorlds::apply_time_scale(WorldOptions& options) const {
   if (!options.scope.is_scaled()) return;
   options.converge_within = options.scope.scaled_timeout(default_recovery_time());
   restrict_options(options);
@@ -84,42 +84,31 @@ void UserSystem::apply_time_scale(WorldOptions& options) const {
               options);
 }
 
-void UserSystem::limit_to_fault_model(WorldOptions& options) const {
+void UserFaults::limit_to_fault_model(WorldOptions& options) const {
   if (has_fault_model(*options.user_code)) remove_excluded_faults(fault_model_of(options), options);
 }
 
-bool UserSystem::admit_fault(const World& world, Fault& fault) const {
+bool UserFaults::admit_fault(const World& world, Fault& fault) const {
   if (!has_fault_model(*world.options().user_code)) return true;
   const stores::Survives fault_model = fault_model_of(world.options());
   fault.ppm = fault.ppm * fault_model.drift_ppm / kDriftPpmMax;
   return fault_model_allows(fault.kind, fault_model, world.size());
 }
 
-bool UserSystem::may_crash(const World& world, NodeId node) const {
+bool UserFaults::may_crash(const World& world, NodeId node) const {
   return sim::may_crash(world, node);
 }
 
-bool UserSystem::may_lose_messages(const WorldOptions& options) const {
+bool UserFaults::may_lose_messages(const WorldOptions& options) const {
   return fault_model_of(options).loss;
 }
 
-bool UserSystem::may_hold_messages(const WorldOptions& options) const {
+bool UserFaults::may_hold_messages(const WorldOptions& options) const {
   return fault_model_allows(FaultClass::jam, fault_model_of(options), options.nodes);
 }
 
-Isolation UserSystem::isolation(const WorldOptions& options) const {
-  const AnyProtocol& code = *options.user_code;
-  if (code.isolate != nullptr) return Isolation::processes;
-  return code.command.empty() && !code.copyable ? Isolation::input_replay : Isolation::none;
-}
-
-// Some languages randomize map order per process, so use a new process to expose that.
-void UserSystem::before_determinism_rerun(const WorldOptions& options) const {
-  if (options.user_code->renew != nullptr) options.user_code->renew();
-}
-
-std::string UserSystem::white_box_feature_error(WhiteBoxFeature inspection,
-                                                const AnyProtocol* user_code) const {
+std::string UserNodes::white_box_feature_error(WhiteBoxFeature inspection,
+                                               const AnyProtocol* user_code) const {
   if (inspection == WhiteBoxFeature::tla_export) {
     return "--tla: the simulator cannot read the messages of " + user_code->name;
   }
@@ -127,12 +116,16 @@ std::string UserSystem::white_box_feature_error(WhiteBoxFeature inspection,
   return "--exhaustive: this search cannot see the states of " + user_code->name;
 }
 
-SearchTuning UserSystem::tuning() const {
-  SearchTuning tuning = InMemorySystem::tuning();
-  tuning.has_option_profiles = tuning.reruns_failures = true;
-  tuning.runs_per_determinism_check = 16;
-  tuning.records_final_reads = false;
-  return tuning;
+System user_code_defaults() {
+  System system = in_memory_defaults();
+  system.traits.nondeterminism_hint = std::string{". "} + kNondeterminismCauses;
+  system.traits.bisect_caveat =
+      "each run had a new process, so nondeterminism from rand() or a global variable may show "
+      "only with sim swarm --twice 100%";
+  system.tuning.has_option_profiles = system.tuning.reruns_failures = true;
+  system.tuning.runs_per_determinism_check = 16;
+  system.tuning.records_final_reads = false;
+  return system;
 }
 
 }  // namespace snowflk::sim

@@ -2,7 +2,7 @@
 // core/raft events, so that the same checkers and reports work for both.
 #pragma once
 
-#include "sim/base/raft_view.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/base/step_view.hpp"
 #include "sim/systems/in_memory/in_memory_step.hpp"
 #include "snowflk/protocol.hpp"

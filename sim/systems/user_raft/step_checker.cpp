@@ -44,7 +44,7 @@ u32 nodes_storing_entry(const World& world, LogIndex index, Term term) {
 
 u32 nodes_with_entry_in_log(const World& world, LogIndex index, Term term) {
   return nodes_storing_entry(world, index, term) | nodes_where(world, [&](NodeId node) {
-           const auto raft = world.host(node).node->view();
+           const auto raft = world.host(node).replica().view();
            return raft && raft->log->contains(index, term);
          });
 }
@@ -174,7 +174,7 @@ Finding UserRaftStepChecker::check_commit(const World& world, const StepView& vi
 Finding UserRaftStepChecker::check_truncation(const World& world, const StepView& view,
                                               LogIndex from) const {
   if (view.received_from.nobody()) return std::nullopt;
-  const auto leader = world.host(view.received_from).node->view();
+  const auto leader = world.host(view.received_from).replica().view();
   if (!leader || leader->role != raft::Role::leader || leader->term != view.term) {
     return std::nullopt;
   }

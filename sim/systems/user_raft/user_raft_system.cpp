@@ -2,6 +2,8 @@
 
 #include "sim/base/log_uniform.hpp"
 #include "sim/base/properties.hpp"
+#include "sim/base/property_spec.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/systems/in_memory/raft_convergence.hpp"
 #include "sim/systems/raft/final_writes.hpp"
@@ -17,42 +19,55 @@ bool check_user_raft_serving(scenario::RunState& run, VirtualTime limit) {
   return await_write_and_quiescence(run, limit, true);
 }
 
-class UserRaftSystem final : public UserSystem {
+class UserRaftNodes final : public UserNodes {
  public:
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
     return std::make_unique<UserRaftNode>(options, id);
   }
-  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
-    return std::make_unique<UserRaftChecks>(options);
-  }
-  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
-    using enum PropertyFamily;
-    return family == raft || family == in_memory_raft || family == user_code || family == user_raft;
-  }
-  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
-    return CommandMix::set;
-  }
-  void restrict_options(WorldOptions& options) const override {
-    UserSystem::restrict_options(options);
-    options.workload.readers = 0;
-  }
-  void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
-    adopt(options, user_code);
-  }
-  void limit_to_fault_model(WorldOptions& options) const override {
-    UserSystem::limit_to_fault_model(options);
-    options.faults.permanent_faults_max =
-        std::min(options.faults.permanent_faults_max, permanent_faults_max(options.nodes));
-  }
   [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
     const u32 lost_nodes = fault_model_of(code).down_for_good;
     if (lost_nodes == 0 || lost_nodes == stores::kMinority) {
-      return UserSystem::user_code_error(code);
+      return UserNodes::user_code_error(code);
     }
     return "down_for_good of a Raft must be 0 or \"minority\"";
   }
+};
 
+class UserRaftWorlds final : public UserWorlds {
+ public:
+  void restrict_options(WorldOptions& options) const override {
+    UserWorlds::restrict_options(options);
+    options.workload.readers = 0;
+  }
+  void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
+    user_raft_system().adopt(options, user_code);
+  }
+  /// Forces frequent leader changes. A user's Raft may append no no-ops, so logs diverge only if
+  /// clients write to each leader. Other faults would cut most of these leader changes short.
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    Prng prng = stream_of(number, 0, Stream::hunt);
+    options = swarm::with_faults_disabled(options);
+    options.nodes = prng.chance({1, 4}) ? 3 : 5;
+    options.faults.forced_leader_change_every = log_uniform(prng, milliseconds(700), seconds(2));
+    WorkloadOptions& workload = options.workload;
+    workload.clients = 3;
+    workload.pinned_client_ppm = 0;
+    workload.operations = 200;
+    workload.think_mean = workload.timeout = log_uniform(prng, milliseconds(50), milliseconds(200));
+  }
+
+ protected:
+  [[nodiscard]] Duration default_recovery_time() const override { return seconds(60); }
+};
+
+class UserRaftFaults final : public UserFaults {
+ public:
+  void limit_to_fault_model(WorldOptions& options) const override {
+    UserFaults::limit_to_fault_model(options);
+    options.faults.permanent_faults_max =
+        std::min(options.faults.permanent_faults_max, permanent_faults_max(options.nodes));
+  }
   // In basic Raft (Figure 2), a node that can send but not receive can block progress.
   [[nodiscard]] std::vector<FaultyNode> choose_permanent_faults(World& world) const override {
     using enum PermanentFault;
@@ -74,41 +89,25 @@ class UserRaftSystem final : public UserSystem {
     }
     return faulty_nodes;
   }
+};
+
+class UserRaftChecking final : public Checking {
+ public:
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<UserRaftChecks>(options);
+  }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return in_memory_raft_converges(run, limit, check_user_raft_serving);
   }
-
-  [[nodiscard]] SearchTuning tuning() const override {
-    SearchTuning tuning = UserSystem::tuning();
-    // Without pre-vote, unscripted timers fill the run with irrelevant elections.
-    tuning.shrinks_timers = false;
-    return tuning;
-  }
-
-  /// Forces frequent leader changes. A user's Raft may append no no-ops, so logs diverge only if
-  /// clients write to each leader. Other faults would cut most of these leader changes short.
-  void apply_profile(u32 number, WorldOptions& options) const override {
-    Prng prng = stream_of(number, 0, Stream::hunt);
-    options = swarm::with_faults_disabled(options);
-    options.nodes = prng.chance({1, 4}) ? 3 : 5;
-    options.faults.forced_leader_change_every = log_uniform(prng, milliseconds(700), seconds(2));
-    WorkloadOptions& workload = options.workload;
-    workload.clients = 3;
-    workload.pinned_client_ppm = 0;
-    workload.operations = 200;
-    workload.think_mean = workload.timeout = log_uniform(prng, milliseconds(50), milliseconds(200));
-  }
-
   [[nodiscard]] std::string violation_notes(const Violation& violation) const override {
     const std::string rule{paper_rule_of(violation.property)};
-    if (rule.empty()) return UserSystem::violation_notes(violation);
+    if (rule.empty()) return Checking::violation_notes(violation);
     return violation.details + "the rule in the paper: " + rule + '\n';
   }
-  // A user's Raft need not report its pre-votes.
-  [[nodiscard]] bool reports_election_timeouts() const override { return false; }
+};
 
+class UserRaftScripts final : public UserScripts {
  protected:
-  [[nodiscard]] Duration default_recovery_time() const override { return seconds(60); }
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* user_code) const override {
     const std::vector<std::byte> command = encode_or_empty(words);
@@ -119,8 +118,23 @@ class UserRaftSystem final : public UserSystem {
 
 }  // namespace
 
-const UserSystem& user_raft_system() {
-  static const UserRaftSystem kSystem;
+const System& user_raft_system() {
+  static const System kSystem = [] {
+    using enum PropertyFamily;
+    System system = user_code_defaults();
+    system.nodes = instance_of<UserRaftNodes>();
+    system.make_workload = make_command_workload<CommandMix::set>;
+    system.checking = instance_of<UserRaftChecking>();
+    system.worlds = instance_of<UserRaftWorlds>();
+    system.faults = instance_of<UserRaftFaults>();
+    system.scripts = instance_of<UserRaftScripts>();
+    system.traits.property_families = {raft, in_memory_raft, user_code, user_raft};
+    system.traits.reports_election_timeouts =
+        false;  // A user's Raft need not report its pre-votes.
+    // Without pre-vote, unscripted timers fill the run with irrelevant elections.
+    system.tuning.shrinks_timers = false;
+    return system;
+  }();
   return kSystem;
 }
 

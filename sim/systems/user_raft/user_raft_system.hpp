@@ -5,6 +5,6 @@
 
 namespace snowflk::sim {
 
-const UserSystem& user_raft_system();
+const System& user_raft_system();
 
 }  // namespace snowflk::sim

@@ -47,8 +47,8 @@ class FinalOperation {
 
   /// A value that no client has written.
   [[nodiscard]] std::string final_value(std::size_t attempt) const {
-    return uses_integers(run_.world.options()) ? std::to_string(1'000'000 + attempt)
-                                               : fmt::format("last.{}", attempt);
+    return run_.world.system().traits.needs_integers ? std::to_string(1'000'000 + attempt)
+                                                     : fmt::format("last.{}", attempt);
   }
 
   void send_attempt(NodeId node, Duration timeout) {
@@ -112,7 +112,7 @@ bool check_store_liveness(RunState& run, VirtualTime limit) {
   for (const Operation& operation : run.world.history().operations()) {
     if (keys.size() < kFinalKeysMax) keys.emplace(run.world.history().word(operation, 1));
   }
-  if (keys.empty()) keys.emplace(uses_integers(run.world.options()) ? "1" : "k0");
+  if (keys.empty()) keys.emplace(run.world.system().traits.needs_integers ? "1" : "k0");
   bool all_were_read = true;
   for (const bool is_write : {false, true}) {
     const auto kind = is_write ? stores::Operation::write : stores::Operation::read;

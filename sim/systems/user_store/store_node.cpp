@@ -1,7 +1,5 @@
 #include "sim/systems/user_store/store_node.hpp"
 
-#include <map>
-
 #include "sim/systems/user_raft/raft_mirror.hpp"
 #include "sim/systems/user_store/store_server.hpp"
 
@@ -58,30 +56,6 @@ std::string StoreNode::describe_threads() const {
 
 void StoreNode::add_to_digest(Digest& digest) const {
   for (const UserCall& user_call : calls()) digest.add(hash64(as_bytes(user_call.answer), 0));
-}
-
-// A store has only a monotonic clock, which stands still instead of jumping back.
-void StoreNode::jump_clock(Host& host, Duration offset, Schedule& schedule) const {
-  if (offset < Duration{0}) return host.clock.freeze_for(schedule.now(), Duration{-offset.value});
-  host.clock.advance(schedule.now(), offset);
-  host.set_drift(host.clock.drift_ppm(), schedule);  // Reschedules the node's timer.
-}
-
-/// Shuffles the inputs queued during a pause, keeping the order within each source. A resumed
-/// process may handle its ready timers and sockets in any order.
-void StoreNode::reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTime now) const {
-  const auto seed = static_cast<u64>(now.value);
-  std::multimap<u64, ScheduledEvent> backlog_by_source;
-  for (const ScheduledEvent& scheduled_event : backlog) {
-    const u64 source = scheduled_event.kind == EventKind::client_request ? scheduled_event.argument
-                                                                         : scheduled_event.peer;
-    backlog_by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(scheduled_event.kind)),
-                              scheduled_event);
-  }
-  backlog.clear();
-  for (const auto& [sort_key, scheduled_event] : backlog_by_source) {
-    backlog.push_back(scheduled_event);
-  }
 }
 
 void StoreNode::walk_reported_state(state::Visitor& visitor) const {

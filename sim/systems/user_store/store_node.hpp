@@ -20,8 +20,11 @@ class StoreNode : public UserNode {
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void after_step(World& world, const node::Effects& effects) override;
   void add_to_digest(Digest& digest) const override;
-  void jump_clock(Host& host, Duration offset, Schedule& schedule) const override;
-  void reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTime now) const override;
+  [[nodiscard]] NodeTraits traits() const override {
+    NodeTraits traits = UserNode::traits();
+    traits.has_only_monotonic_clock = traits.reorders_inputs_after_pause = true;
+    return traits;
+  }
 
   /// See AnyStoreNode::describe_threads().
   [[nodiscard]] std::string describe_threads() const;

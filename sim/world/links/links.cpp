@@ -11,7 +11,7 @@ namespace snowflk::sim {
 
 Links::Links(const WorldOptions& options)
     : nodes_(options.nodes),
-      has_streams_(options.system->uses_peer_connections()),
+      has_streams_(options.system->traits.uses_peer_connections),
       network_(options.seed, options.nodes, options.network),
       streams_(options.seed, options.nodes, options.network) {}
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 namespace snowflk::sim {
 namespace {
@@ -9,6 +10,22 @@ namespace {
 bool cuts_links(PermanentFault fault) {
   return fault == PermanentFault::isolated || fault == PermanentFault::deaf ||
          fault == PermanentFault::mute;
+}
+
+/// Shuffles the inputs queued during a pause, keeping the order within each source.
+void reorder_backlog(std::vector<ScheduledEvent>& backlog, VirtualTime now) {
+  const auto seed = static_cast<u64>(now.value);
+  std::multimap<u64, ScheduledEvent> backlog_by_source;
+  for (const ScheduledEvent& scheduled_event : backlog) {
+    const u64 source = scheduled_event.kind == EventKind::client_request ? scheduled_event.argument
+                                                                         : scheduled_event.peer;
+    backlog_by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(scheduled_event.kind)),
+                              scheduled_event);
+  }
+  backlog.clear();
+  for (const auto& [sort_key, scheduled_event] : backlog_by_source) {
+    backlog.push_back(scheduled_event);
+  }
 }
 
 }  // namespace
@@ -55,7 +72,7 @@ bool Host::keeps_promise(const raft::Raft& raft, Instant at) const {
 
 void Host::skip_time(VirtualTime now, Duration span) {
   const Instant reading = clock.monotonic(now);
-  if (const raft::Raft* raft = running ? node->raft() : nullptr;
+  if (const raft::Raft* raft = running ? replica().raft() : nullptr;
       raft != nullptr && keeps_promise(*raft, reading)) {
     // Earlier skips count only as long as the promise that they cut short would have lasted.
     if (skipped_promise_end && *skipped_promise_end + skipped_promise_time <= reading) {
@@ -75,15 +92,18 @@ void Host::set_drift(i64 ppm, Schedule& schedule) {
   set_deadline(deadline, schedule);
 }
 
-void SimNode::jump_clock(Host& host, Duration by, Schedule& /*schedule*/) const {
-  host.clock.jump_wall(by);
+void Host::jump_clock(Duration by, Schedule& schedule) {
+  if (!node->traits().has_only_monotonic_clock) return clock.jump_wall(by);
+  if (by < Duration{0}) return clock.freeze_for(schedule.now(), Duration{-by.value});
+  clock.advance(schedule.now(), by);
+  set_drift(clock.drift_ppm(), schedule);  // Reschedules the node's timer.
 }
 
 void Host::resume(Schedule& schedule) {
   if (permanent_fault == PermanentFault::frozen) return;
   paused = false;
   awake_since = schedule.now();
-  node->reorder_backlog(backlog, schedule.now());
+  if (node->traits().reorders_inputs_after_pause) reorder_backlog(backlog, schedule.now());
   release_backlog(backlog, schedule);
 }
 

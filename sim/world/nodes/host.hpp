@@ -71,6 +71,8 @@ struct Host {
   /// The expiry of that promise. Later promises get no credit for the skipped time.
   std::optional<Instant> skipped_promise_end = {};
 
+  [[nodiscard]] const ReplicaState& replica() const { return node->replica(); }
+  [[nodiscard]] const NodeDescription& description() const { return node->description(); }
   /// Called when the node emits node::Started.
   void on_started() {
     has_started = true;
@@ -79,10 +81,6 @@ struct Host {
   void set_next_version(u16 next) {
     next_version = next;
     newest_version = std::max(newest_version, next);
-  }
-  /// Whether the node was last started with an older version of the user-defined state machine.
-  [[nodiscard]] bool runs_older_state_machine(const WorldOptions& world) const {
-    return node->options().type != world.type;
   }
   /// Whether this host and `other` can establish a connection.
   [[nodiscard]] bool can_connect(const Host& other) const { return running && other.running; }
@@ -103,7 +101,7 @@ struct Host {
   [[nodiscard]] bool is_deadline_held() const {
     return timers_held && (immediate_wakes_held || deadline != Instant{0});
   }
-  void jump_clock(Duration by, Schedule& schedule) { node->jump_clock(*this, by, schedule); }
+  void jump_clock(Duration by, Schedule& schedule);
   /// Advances this host's clock by `span` without advancing simulator time. Used only by scripts.
   void skip_time(VirtualTime now, Duration span);
   /// Whether `raft` withholds its vote at the clock reading `at`, or would without skip_time().

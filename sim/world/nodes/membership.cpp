@@ -29,7 +29,7 @@ bool Membership::is_majority(u32 nodes, std::span<const Host> hosts) const {
     return id.value <= hosts.size() && (nodes >> (id.value - 1) & 1) != 0;
   };
   const auto has_quorum = [&](const Host& host) {
-    const raft::Raft* raft = host.node->raft();
+    const raft::Raft* raft = host.replica().raft();
     return !is_in_mask(host.id) || raft == nullptr ||
            raft->configuration_index() <= members_.index ||
            raft->configuration().holds_for_majority(is_in_mask);

@@ -1,4 +1,4 @@
-// A node of the system under test, as the engine drives it. System::make_node() creates it, and one
+// A node of the system under test, as the engine drives it. A NodeFactory creates it, and one
 // object serves all incarnations. A `host` argument is the host that holds this node.
 #pragma once
 
@@ -6,11 +6,10 @@
 #include <typeinfo>
 
 #include "core/base/hash.hpp"
-#include "core/node/node.hpp"
-#include "sim/base/raft_view.hpp"
+#include "core/node/api/phase.hpp"
+#include "sim/base/replica_state.hpp"
 #include "sim/base/step_view.hpp"
-#include "sim/base/time/schedule.hpp"
-#include "sim/world/nodes/described_node.hpp"
+#include "sim/world/nodes/node_description.hpp"
 
 namespace snowflk::sim {
 
@@ -18,8 +17,6 @@ class CrashTriggers;
 class World;
 struct Host;
 struct LifecycleContext;
-struct UserCall;
-struct WorldOptions;
 namespace state {
 class Visitor;
 }
@@ -30,7 +27,18 @@ struct BootBuffers {
   std::vector<std::byte> ids;
 };
 
-class SimNode : public DescribedNode {
+struct NodeTraits {
+  bool may_restart = true;
+  /// The node has no wall clock, so a jump moves its monotonic clock, which stands still instead of
+  /// jumping back.
+  bool has_only_monotonic_clock = false;
+  /// After a pause, the node may handle its ready timers and sockets in any order.
+  bool reorders_inputs_after_pause = false;
+  /// A deadline of zero means that work is ready, and not that a timer has expired.
+  bool yields_between_tasks = false;
+};
+
+class SimNode : public Polymorphic {
  public:
   // ---- Copying -------------------------------------------------------------------------------
 
@@ -42,13 +50,10 @@ class SimNode : public DescribedNode {
 
   // ---- Starting and crashing -----------------------------------------------------------------
 
-  /// Writes the files that the node has when the world begins.
-  virtual void prepare_disk(Disk& /*disk*/, const WorldOptions& /*options*/) const {}
   /// Prepares a new process and collects the data for its first input, node::Booted.
   virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*buffers*/) {}
   /// Called after the disk has crashed.
   virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*triggers*/) {}
-  [[nodiscard]] virtual bool may_restart() const { return true; }
 
   // ---- Stepping ------------------------------------------------------------------------------
 
@@ -62,45 +67,15 @@ class SimNode : public DescribedNode {
   virtual void on_disk_done() {}
   /// Hashes any results of the last step that are not part of its `node::Effects`.
   virtual void add_to_digest(Digest& /*digest*/) const {}
-  /// Appends the calls that the last step made into user code.
-  virtual void append_calls(std::vector<UserCall>& /*calls*/) const {}
-  /// Fills in the system-specific fields of the checkers' view.
-  virtual void complete_view(StepView& /*view*/) const {}
-
-  // ---- Faults --------------------------------------------------------------------------------
-
-  /// By default, the wall clock jumps.
-  virtual void jump_clock(Host& host, Duration by, Schedule& schedule) const;
-  /// May reorder the inputs that have waited during a pause.
-  virtual void reorder_backlog(std::vector<ScheduledEvent>& /*backlog*/,
-                               VirtualTime /*now*/) const {}
-  /// Forges a protocol-violating replacement for `sent`. Returns false if none is possible.
-  virtual bool forge(ForgedMessage kind, NodeId from, Bytes sent,
-                     std::vector<std::byte>& frame) const {
-    return forge_message(kind, raft(), options().version, from, sent, frame);
-  }
-  /// Where the payload of an entry begins on the disk. REQUIRES: it is durable and not empty.
-  [[nodiscard]] virtual std::optional<bitcask::RecordLocation> locate(LogIndex /*index*/) const {
-    return std::nullopt;
-  }
 
   // ---- State, which remains readable after the node stops ------------------------------------
 
-  [[nodiscard]] virtual const node::Options& options() const = 0;
   [[nodiscard]] virtual node::Phase phase() const = 0;
-  /// Null unless the node is currently running the built-in Raft.
-  [[nodiscard]] virtual const raft::Raft* raft() const { return nullptr; }
-  /// Returns nullopt unless the node is currently running a Raft, built-in or user-supplied.
-  [[nodiscard]] virtual std::optional<RaftView> view() const { return view_of(raft()); }
-  [[nodiscard]] virtual LogIndex applied_index() const { return {}; }
-  [[nodiscard]] virtual LogIndex durable_index() const { return {}; }
-  [[nodiscard]] virtual u64 state_digest() const { return 0; }
-  /// The node's user-defined state machine, or null if it has none.
-  [[nodiscard]] virtual const AnyMachine* user_state_machine() const { return nullptr; }
-  /// Returns false if the node would discard this valid frame without processing it.
-  [[nodiscard]] virtual bool accepts_frame(NodeId /*from*/) const { return true; }
-  /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
-  [[nodiscard]] virtual bool yields_between_tasks() const { return false; }
+  [[nodiscard]] virtual NodeTraits traits() const { return {}; }
+  [[nodiscard]] virtual const ReplicaState& replica() const { return *instance_of<ReplicaState>(); }
+  [[nodiscard]] virtual const NodeDescription& description() const {
+    return *instance_of<NodeDescription>();
+  }
 
   /// Downcast for system-specific code. REQUIRES: the dynamic type is exactly `T`.
   template <class T>

@@ -50,7 +50,7 @@ void NodeSupervisor::halt(Host& host, node::HaltKind kind, const LifecycleContex
   context.counters.halts += 1;
   // The simulated operator retries a start that had a wrong member list or an outdated binary.
   const bool is_version_too_old =
-      kind == node::HaltKind::refused && host.runs_older_state_machine(context.options);
+      kind == node::HaltKind::refused && host.replica().runs_older_state_machine(context.options);
   const bool has_wrong_member_list = host.has_wrong_member_list || is_version_too_old;
   host.auto_restart = host.auto_restart || is_version_too_old;
   kill_process(host, CrashKind::process, Unsynced::drawn, context);
@@ -62,7 +62,7 @@ void NodeSupervisor::halt(Host& host, node::HaltKind kind, const LifecycleContex
 
 void NodeSupervisor::schedule_restart(const Host& host, const LifecycleContext& context,
                                       std::optional<Duration> downtime) const {
-  if (host.rejected_directory || !host.node->may_restart()) return;
+  if (host.rejected_directory || !host.node->traits().may_restart) return;
   if (!auto_restart_enabled_ && !context.healed) return;
   if (!downtime) downtime = context.faults.down_time(host.id);
   context.event_context.schedule.push(
@@ -77,7 +77,7 @@ bool NodeSupervisor::fire_crash_trigger(const Host& host, std::string_view effec
                                         VirtualTime now) {
   if (crash_triggers_.empty()) return false;
   const bool has_stored_vote =
-      crash_triggers_.has_lost_vote_trigger(host.id) && host.disk.vote_slot();
+      crash_triggers_.has_lost_vote_trigger(host.id) && host.replica().has_stored_vote(host.disk);
   fired_trigger_ = crash_triggers_.fire(host.id, effect, has_stored_vote, now);
   triggering_event_ = cause;
   return fired_trigger_ && fired_trigger_->before;

@@ -94,7 +94,7 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
 }
 
 u32 Faults::targeted_weight(const FaultClassSpec& fault_spec, NodeId target) const {
-  if (!system_->supports(fault_spec.kind)) return 0;
+  if (!system_->faults->supports(fault_spec.kind)) return 0;
   if (fault_spec.targeted != 0) return fault_spec.targeted;
   if (fault_spec.kind == FaultClass::targeted || !enabled(fault_spec.kind)) return 0;
   return fault_spec.target_kind != FaultTarget::damaged_node ||
@@ -243,7 +243,7 @@ void Faults::draw_effect_crash(ClassStreams& streams, Fault& fault) const {
   constexpr Duration kWaitMean = seconds(1);
   do {
     fault.effect = static_cast<u32>(streams.target_prng.below(kEffectCount));
-  } while (!system_->can_crash_at_effect(effect_name(fault.effect)));
+  } while (!system_->faults->can_crash_at_effect(effect_name(fault.effect)));
   fault.nth = static_cast<u32>(1 + streams.target_prng.below(8));
   fault.before = streams.target_prng.chance({1, 2});
   fault.crash = streams.target_prng.chance({1, 2}) ? CrashKind::machine : CrashKind::process;

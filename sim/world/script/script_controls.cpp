@@ -4,8 +4,7 @@ namespace snowflk::sim {
 namespace {
 
 /// The disk location of a payload byte, or nullopt if it does not exist or is not durable.
-std::optional<bitcask::RecordLocation> payload_location(const SimNode& node, LogIndex index,
-                                                        u64 byte) {
+std::optional<FileLocation> payload_location(const ReplicaState& node, LogIndex index, u64 byte) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
   if (index > node.durable_index()) return std::nullopt;
@@ -13,10 +12,6 @@ std::optional<bitcask::RecordLocation> payload_location(const SimNode& node, Log
   auto location_on_disk = node.locate(index);
   if (location_on_disk) location_on_disk->offset += byte;
   return location_on_disk;
-}
-
-bitcask::FileId file_of(const bitcask::RecordLocation& location_on_disk) {
-  return {bitcask::FileKind::segment, location_on_disk.segment};
 }
 
 }  // namespace
@@ -82,7 +77,7 @@ void ScriptControls::hold_timers(NodeId id, bool held, bool includes_immediate_w
   Host& host = world_.host(id);
   host.timers_held = held;
   host.immediate_wakes_held =
-      held && (includes_immediate_wakes || !host.node->yields_between_tasks());
+      held && (includes_immediate_wakes || !host.node->traits().yields_between_tasks);
   host.wake_at = kEndOfTime;
   if (host.running) host.set_deadline(host.deadline, world_.schedule());
 }
@@ -204,22 +199,22 @@ void ScriptControls::fill_disk(NodeId id, bool full) {
 }
 
 bool ScriptControls::corrupt_entry(NodeId id, LogIndex index, u64 byte) {
-  const auto location = payload_location(*world_.host(id).node, index, byte);
-  return location && disk(id).flip_bit_at(file_of(*location), location->offset);
+  const auto location = payload_location(world_.host(id).replica(), index, byte);
+  return location && disk(id).flip_bit_at(location->file, location->offset);
 }
 
 bool ScriptControls::inject_entry_fault(NodeId id, SectorFaultKind kind, LogIndex index,
                                         LogIndex other, bool once) {
-  const auto location = payload_location(*world_.host(id).node, index, 0);
+  const auto location = payload_location(world_.host(id).replica(), index, 0);
   if (!location) return false;
   if (kind == SectorFaultKind::misdirected_read || kind == SectorFaultKind::misdirected_write) {
-    const auto other_location = payload_location(*world_.host(id).node, other, 0);
-    return other_location && disk(id).misdirect(kind, file_of(*location), location->offset,
-                                                file_of(*other_location), other_location->offset);
+    const auto other_location = payload_location(world_.host(id).replica(), other, 0);
+    return other_location && disk(id).misdirect(kind, location->file, location->offset,
+                                                other_location->file, other_location->offset);
   }
   constexpr u8 kWholePage = 0xff;
   return disk(id)
-      .inject_sector_fault_at(kind, file_of(*location), location->offset, kWholePage, once)
+      .inject_sector_fault_at(kind, location->file, location->offset, kWholePage, once)
       .has_value();
 }
 

@@ -9,7 +9,7 @@ namespace snowflk::sim::testing {
 
 struct CheckedRun {
   explicit CheckedRun(const WorldOptions& options)
-      : world(options), checks(options.system->make_checks(options)) {}
+      : world(options), checks(options.system->checking->make_checks(options)) {}
 
   World world;
   Cloned<Checks> checks;

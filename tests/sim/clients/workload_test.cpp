@@ -1,12 +1,11 @@
 // The commands that simulated clients generate.
-#include "sim/clients/workload.hpp"
-
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "core/kv/command.hpp"
 #include "core/kv/command_table.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/history/model.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
@@ -25,12 +24,12 @@ WorkloadOptions of_any_kind() {
 /// Calls take(words) for many random commands.
 template <class Take>
 void draw_many(const WorkloadOptions& options, Take take) {
-  Workload workload{options};
+  CommandWorkload workload{options};
   Prng commands{1, 0, 0};
   Prng values{2, 0, 0};
   std::vector<std::string> words;
   for (int i = 0; i < 5'000; ++i) {
-    workload.draw(1, commands, values, words);
+    workload.draw(1, commands, values, words, nullptr);
     take(words);
   }
 }

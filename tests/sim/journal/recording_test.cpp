@@ -1,7 +1,9 @@
 #include "sim/base/options.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/journal_replay.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "sim/world/effects_digest.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
@@ -98,7 +100,8 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
     if (at.id != id) return;
     std::vector<std::byte> payload;
     if (std::holds_alternative<node::Booted>(input)) {
-      append_header_record({.build = "test", .type = {}, .options = at.node->options()}, payload);
+      append_header_record({.build = "test", .type = {}, .options = full_node(at).options()},
+                           payload);
       put(journals.emplace_back().file, std::exchange(payload, {}));
     }
     append_input_record(short_digest(journals.back().effects), at.clock.now(world.now()), input,

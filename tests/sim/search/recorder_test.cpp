@@ -1,7 +1,5 @@
 // A recording repeats what a run did to its disks and clocks: the same damage, at the same place,
 // read by the same nodes.
-#include "sim/search/recording/recorder.hpp"
-
 #include <array>
 #include <functional>
 #include <ostream>
@@ -13,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/scenario/file/write.hpp"
+#include "sim/search/recording/recorder.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
@@ -61,7 +60,7 @@ class Watching final : public scenario::Watcher {
       traces.sectors_at_risk.push_back(host.disk.counters().sectors_at_risk);
       traces.used_bytes.push_back(host.disk.used_bytes());
       short_reads += host.disk.counters().short_reads;
-      const raft::Raft* raft = host.node->raft();
+      const raft::Raft* raft = host.replica().raft();
       traces.commits.push_back(raft == nullptr ? 0 : raft->commit_index().value);
     }
   }

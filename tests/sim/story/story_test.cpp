@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sim/base/text/command_text.hpp"
+#include "sim/base/text/log_text.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
 #include "tests/sim/story/teller.hpp"

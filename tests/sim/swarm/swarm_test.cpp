@@ -1,11 +1,11 @@
 // The options generated from a seed, in each mode.
-#include "sim/swarm/swarm.hpp"
-
 #include <algorithm>
 
 #include "core/node/membership/versions.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

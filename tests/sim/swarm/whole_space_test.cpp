@@ -5,8 +5,9 @@
 
 #include "core/kv/command.hpp"
 #include "core/kv/synopsis.hpp"
-#include "sim/clients/workload.hpp"
+#include "sim/clients/command_workload.hpp"
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {
@@ -64,10 +65,10 @@ std::map<std::string, std::set<std::string>> drawn_words() {
   std::vector<std::string> words;
   for (u64 seed = 1; seed <= 500; ++seed) {
     const WorldOptions world = swarm_options(seed);
-    Workload workload{world.workload};
+    CommandWorkload workload{world.workload};
     Prng prng = stream_of(seed, 0, Stream::hunt);
     for (int call = 0; call < 200; ++call) {
-      workload.draw(world.workload.clients, prng, prng, words);
+      workload.draw(world.workload.clients, prng, prng, words, nullptr);
       for (char& letter : words[0]) letter = static_cast<char>(std::tolower(letter));
       for (const std::string& word : words) drawn[words[0]].insert(word.substr(0, 16));
     }

@@ -8,9 +8,8 @@ namespace snowflk::sim {
 namespace {
 
 /// Counts its steps in memory, so a restart loses the count.
-class TickingNode final : public SimNode {
+class TickingNode final : public SimNode, public ReplicaState {
  public:
-  TickingNode(const WorldOptions& world, NodeId id) : options_(node_options(world, id)) {}
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<TickingNode>(*this);
   }
@@ -19,12 +18,11 @@ class TickingNode final : public SimNode {
     ticks_ = std::holds_alternative<node::Booted>(input) ? 0 : ticks_ + 1;
     effects.deadline = now.monotonic + milliseconds(10);
   }
-  [[nodiscard]] const node::Options& options() const override { return options_; }
+  [[nodiscard]] const ReplicaState& replica() const override { return *this; }
   [[nodiscard]] node::Phase phase() const override { return node::Phase::running; }
   [[nodiscard]] LogIndex applied_index() const override { return LogIndex{ticks_}; }
 
  private:
-  node::Options options_;
   u64 ticks_ = 0;
 };
 
@@ -46,12 +44,16 @@ class TickingChecks final : public Checks {
   std::map<NodeId, LogIndex> counts_;
 };
 
-class TickingSystem final : public System {
+class TickingNodes final : public NodeFactory {
  public:
-  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
-                                                   NodeId id) const override {
-    return std::make_unique<TickingNode>(options, id);
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& /*options*/,
+                                                   NodeId /*id*/) const override {
+    return std::make_unique<TickingNode>();
   }
+};
+
+class TickingChecking final : public Checking {
+ public:
   [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
     return std::make_unique<TickingChecks>(options);
   }
@@ -59,22 +61,49 @@ class TickingSystem final : public System {
     run.checks->checked().note("convergence");
     return run.run_for(seconds(1));
   }
-  [[nodiscard]] std::string unsupported_key(std::string_view /*key*/) const override { return {}; }
-  void repair_mutated_options(const WorldOptions& /*before*/,
-                              WorldOptions& /*options*/) const override {}
-  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
-    return CommandMix::set;
-  }
-  std::vector<FaultyNode> choose_permanent_faults(World& /*world*/) const override { return {}; }
-  [[nodiscard]] bool has_properties(PropertyFamily /*family*/) const override { return false; }
-  [[nodiscard]] SearchTuning tuning() const override { return {}; }
 };
 
+/// Commands that no key-value store knows.
+class PingWorkload final : public Workload {
+ public:
+  [[nodiscard]] std::unique_ptr<Workload> clone() const override {
+    return std::make_unique<PingWorkload>(*this);
+  }
+  void walk(state::Visitor& visitor) const override { visitor.value(pings_); }
+  void draw(u32 /*client*/, Prng& /*prng*/, Prng& /*values*/, std::vector<std::string>& words,
+            const AnyMachine* /*user_state*/) override {
+    words = {"ping", std::to_string(++pings_)};
+  }
+  [[nodiscard]] std::size_t final_reads() const override { return 0; }
+  std::size_t draw_final_read(std::size_t number, std::vector<std::string>& /*words*/,
+                              const AnyMachine* /*user_state*/) const override {
+    return number;
+  }
+  std::expected<void, std::string> encode(std::span<const std::string_view> words,
+                                          std::vector<std::byte>& request) const override {
+    std::ranges::copy(as_bytes(words[1]), std::back_inserter(request));
+    return {};
+  }
+  [[nodiscard]] bool is_read(std::string_view /*name*/) const override { return false; }
+
+ private:
+  u64 pings_ = 0;
+};
+
+const System& ticking_system() {
+  static const System kSystem{
+      .nodes = instance_of<TickingNodes>(),
+      .make_workload = [](const WorldOptions&) -> std::unique_ptr<Workload> {
+        return std::make_unique<PingWorkload>();
+      },
+      .checking = instance_of<TickingChecking>()};
+  return kSystem;
+}
+
 TEST_CASE("a new system is stepped, copied and crashed, and its own checker decides") {
-  const TickingSystem ticking;
   const scenario::Scenario plain;
   WorldOptions options = run_options(plain, 1);
-  ticking.adopt(options, nullptr);
+  ticking_system().adopt(options, nullptr);
   options.chaos = seconds(10);
   options.faults.pause_every = options.faults.partition_every = seconds(1);
   const auto first =
@@ -92,10 +121,19 @@ TEST_CASE("a new system is stepped, copied and crashed, and its own checker deci
   CHECK(invalid(options) == "the system under test does not support the fault bit_flip");
 }
 
+TEST_CASE("clients send the commands of the system's own workload") {
+  WorldOptions options;
+  ticking_system().adopt(options, nullptr);
+  World world{options};
+  while (world.history().operations().size() < 3) REQUIRE(world.step());
+  const Operation& third = world.history().operations()[2];
+  CHECK(format_operation_command(world.history(), third) == "ping 3");
+}
+
 TEST_CASE("full nodes have an effect for every class of faults") {
   for (const FaultClassSpec& row : kFaultClassSpecs) {
     CAPTURE(name_of(row.kind));
-    CHECK(full_system().supports(row.kind));
+    CHECK(full_system().faults->supports(row.kind));
   }
 }
 

@@ -1,10 +1,9 @@
 // A failure of a hunt must replay from its file alone.
 #include "sim/hunt/recipe.hpp"
-
+#include "sim/base/text/printable.hpp"
 #include "sim/host/hunt/corpus_files.hpp"
 #include "sim/hunt/coverage_run.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/trace_file/trace_file.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::hunt {
@@ -22,7 +21,7 @@ TEST_CASE("each world of a corpus can be written as a scenario with the same run
     REQUIRE(world);
     if (at % kRunOneIn != 0) continue;
     const auto result = scenario::run(*world, world->seed, nullptr);
-    CHECK(hash64(as_bytes(trace_file::print(result.digest)), 0) ==
+    CHECK(hash64(as_bytes(digest_text(result.digest)), 0) ==
           CoverageRunner({}, true).run(corpus[at], reached).digest);
   }
 }

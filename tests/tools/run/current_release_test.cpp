@@ -1,6 +1,7 @@
 // A scenario simulates the server that this build ships.
 #include "real/config/config.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 

@@ -81,8 +81,8 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
   if (kinds.empty()) {
     return usage_error("--without: every kind of node is excluded, so there is nothing to test");
   }
-  const auto scope_error =
-      sim::system_of(hunt_target.user_code, kinds[0]->mode).unsupported_scope(hunt_target.scope);
+  const auto scope_error = sim::system_of(hunt_target.user_code, kinds[0]->mode)
+                               .worlds->unsupported_scope(hunt_target.scope);
   if (!scope_error.empty()) return std::unexpected(fail_with(scope_error));
   if (std::error_code error; !arguments.minimized_corpus_path.empty() &&
                              !arguments.corpus.empty() &&
@@ -118,7 +118,7 @@ void report_unfinished_corpus(u64 runs, u64 entries, const SearchOptions& search
 Exit run(const Target& target, const HuntArguments& arguments) {
   sim::hunt::HuntTarget hunt_target{target.service, target.user_code, arguments.scope};
   const std::string default_budget =
-      sim::system_of(target.user_code).tuning().has_expensive_runs ? "2m" : "30s";
+      sim::system_of(target.user_code).tuning.has_expensive_runs ? "2m" : "30s";
   const auto budget = parse_budget(arguments.budget.empty() ? default_budget : arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
@@ -155,7 +156,7 @@ Exit replay_at(const LoadedRun& run, const ReplayArguments& replay_options) {
   }
   const bool matches_recording =
       !run.recorded || !failed_assertions.empty() ||
-      run.recorded->digest == sim::trace_file::print(completed_run.result.digest);
+      run.recorded->digest == sim::digest_text(completed_run.result.digest);
   if (!matches_recording) {
     print_error("this is not the run that was recorded: the digests differ");
     exit = Exit::diverged;

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/printable.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/summary.hpp"
@@ -86,7 +87,7 @@ Exit print_replay_verdict(const ReplayArguments& replay_options, const Completed
   line.add("verdict", verdict_name).json().member("sentence", sentence);
   line.add("events", run.result.events).json().member("virtual_ns", run.result.end.value);
   line.text("seconds", fmt::format("{:.1f}", static_cast<double>(run.result.end.value) / 1e9));
-  line.add("digest", sim::trace_file::print(run.result.digest));
+  line.add("digest", sim::digest_text(run.result.digest));
   const Exit exit = has_diverged ? Exit::diverged : is_intact ? Exit::pass : Exit::unfinished;
   return print_result(
       (replay_options.json ? "" : sentence + '\n') + line.line(replay_options.json) + '\n', exit);

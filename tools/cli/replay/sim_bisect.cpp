@@ -271,7 +271,7 @@ std::string describe_bisect_result(const Target& target, const BisectResult& bis
     line.json().member("window_first", first).member("window_last", last);
     if (!bisect_result.difference) line.text("between", fmt::format("{}..{}", first, last));
   } else {
-    const std::string_view caveat = target.system().bisect_caveat();
+    const std::string_view caveat = target.system().traits.bisect_caveat;
     if (!caveat.empty()) text += fmt::format("{}\n", caveat);
     line.text("events", bisect_result.events);
   }

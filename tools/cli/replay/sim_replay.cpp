@@ -114,7 +114,7 @@ Exit diverged(const LoadedScenario& loaded, const std::string& file, const RunId
   // A trace that does not spell out its world diverges for that reason alone.
   if (loaded.scenario.swarm) mismatch = text_member(loaded.scenario.file, "inconclusive");
   const std::string note = build_mismatch_note(target, identity);
-  std::string text = fmt::format("{}\n{}", mismatch, target.system().replay_caveat());
+  std::string text = fmt::format("{}\n{}", mismatch, target.system().traits.replay_caveat);
   if (!note.empty()) {
     text = fmt::format(
         "{}\n{}A trace replays exactly only on the code that recorded it, so this does not show "

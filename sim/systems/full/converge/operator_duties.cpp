@@ -37,7 +37,8 @@ bool upgrade_outdated_members(RunState& run) {
 bool stop_outdated_state_machines(RunState& run) {
   bool stopped_any = false;
   for (const NodeId id : run.world.nodes()) {
-    if (!run.world.is_up(id) || !run.world.host(id).runs_older_state_machine(run.world.options())) {
+    if (!run.world.is_up(id) ||
+        !run.world.host(id).replica().runs_older_state_machine(run.world.options())) {
       continue;
     }
     if (run.world.has_permanent_fault(id)) continue;

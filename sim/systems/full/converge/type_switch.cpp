@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/kv/service.hpp"
 #include "core/node/membership/type_versions.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"

@@ -3,6 +3,7 @@
 #include "sim/systems/full/faults/full_faults.hpp"
 #include "sim/systems/full/faults/lost_vote.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -77,7 +78,7 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
   const FaultOptions& options = world.faults().options();
   const auto injected_fault = [&] {
     if (kKind == SectorFaultKind::bad_sector && chance_ppm(prng, options.bad_sector_meta_ppm)) {
-      return node_host.disk.inject_bad_metadata_sector(prng);
+      return inject_bad_metadata_sector(node_host.disk, prng);
     }
     if (kKind == SectorFaultKind::stale_read && chance_ppm(prng, options.stale_last_ppm)) {
       return had_time_for_sync_marker(node_host, world.now())
@@ -106,7 +107,7 @@ bool lose_file(World& world, const Fault& fault, StepRecord& record) {
   }
   Prng& prng = world.faults().target_stream(fault.kind);
   const bool targets_id_files = chance_ppm(prng, world.faults().options().lost_ids_ppm);
-  const auto lost_file_event = targets_id_files ? node_host.disk.lose_directory_id_file(prng)
+  const auto lost_file_event = targets_id_files ? lose_directory_id_file(node_host.disk, prng)
                                                 : node_host.disk.lose_file(prng);
   if (lost_file_event) record.what = *lost_file_event;
   return lost_file_event || record.stopped;
@@ -137,7 +138,7 @@ bool is_in_fault_model(const Host& host, const RangeDamaged& range) {
   // One stale metadata copy is indistinguishable from a crash if a later fault hits the other copy
   // (FORMAT.md). Only the damage_is_noticed probe, which controls all faults, injects this.
   if (range.fault == RangeFault::stale && is_metadata(range.file)) return false;
-  return host.disk.is_detectable(range, full_node(host).directories().own());
+  return is_detectable(host.disk, range, full_node(host).directories().own());
 }
 
 std::span<const FaultEffect> disk_faults() {

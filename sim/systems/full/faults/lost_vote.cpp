@@ -1,5 +1,7 @@
 #include "sim/systems/full/faults/lost_vote.hpp"
 
+#include "sim/systems/full/node/store_files.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -45,7 +47,7 @@ bool corrupt_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/,
   const Fault& vote_copy_fault = ongoing.fault;
   Host& node_host = world.host(vote_copy_fault.node);
   record.node = node_host.id;
-  const auto slot = node_host.disk.vote_slot();
+  const auto slot = vote_slot(node_host.disk);
   if (!slot) return false;
   const u64 byte = *slot + world.faults().target_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, vote_copy_fault.part};

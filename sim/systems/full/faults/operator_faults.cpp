@@ -1,6 +1,7 @@
 // Operator-induced faults (upgrades, restarts, wipes, mistakes) and silent state corruption.
 #include <algorithm>
 
+#include "core/kv/service.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/faults/full_faults.hpp"
 #include "sim/systems/full/faults/operator.hpp"
@@ -51,7 +52,7 @@ bool all_follow_one_leader(const World& world) {
   const NodeId leader = world.leader();
   return !leader.nobody() &&
          std::ranges::all_of(world.supervisor().hosts(), [&](const Host& node_host) {
-           const raft::Raft* raft = node_host.running ? node_host.node->raft() : nullptr;
+           const raft::Raft* raft = node_host.running ? node_host.replica().raft() : nullptr;
            return raft != nullptr && raft->leader() == leader;
          });
 }

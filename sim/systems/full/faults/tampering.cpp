@@ -4,6 +4,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -16,7 +17,7 @@ constexpr u32 kCanaryRecordBytes =
 }  // namespace
 
 void copy_directory(Host& node_host) {
-  const raft::Raft* raft = node_host.node->raft();
+  const raft::Raft* raft = node_host.replica().raft();
   node_host.copy = DirectoryCopy{.disk = node_host.disk,
                                  .id = full_node(node_host).directories().own(),
                                  .term = raft == nullptr ? Term{} : raft->hard_state().current_term,
@@ -40,7 +41,7 @@ bool would_detect_rollback(const World& world, const Host& node_host) {
   const bool same_term = node_host.copy->term == leader.hard_state().current_term;
   if (!same_term && world.options().network.straggler_ppm != 0) return false;
   const bool was_replaced = node_host.copy->id != full_node(node_host).directories().own();
-  if (was_replaced) return node_host.node->options().always_sends_handshake;
+  if (was_replaced) return full_node(node_host).options().always_sends_handshake;
   return leader.configuration().has(node_host.id) &&
          node_host.copy->last_index < leader.progress(node_host.id).match_index;
 }
@@ -61,7 +62,7 @@ CanaryKeyState canary_key_state(const Host& node_host) {
 }
 
 bool diverge(Host& node_host) {
-  if (!node_host.running || node_host.node->raft() == nullptr ||
+  if (!node_host.running || node_host.replica().raft() == nullptr ||
       full_node(node_host).is_merging()) {
     return false;
   }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/bitcask/format/directory_ids.hpp"
-#include "sim/disk/starting_log.hpp"
+#include "core/kv/service.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {
@@ -72,12 +72,6 @@ node::Options options_for_next_boot(Host& node_host, const LifecycleContext& wor
 
 }  // namespace
 
-void FullNode::prepare_disk(Disk& disk, const WorldOptions& world) const {
-  const NodeId id = options().self;
-  if (id.value > world.start.size() || id.value > initial_member_count(world)) return;
-  preload_directory(id, world.start[id.value - 1], world, disk);
-}
-
 void FullNode::boot(Host& node_host, const LifecycleContext& world, BootBuffers& boot_buffers) {
   node_ = node::Node{options_for_next_boot(node_host, world)};
   world.streams.schedule_reconnects(node_host.id, world.event_context.schedule,
@@ -120,7 +114,7 @@ std::vector<std::byte> read_or_assign_directory_ids(const Host& node_host, const
   std::vector<std::byte> ids = stored_directory_ids(disk);
   if (bitcask::decode_directory_ids(ids) || node_host.wiped || world.node.bootstraps) return ids;
   if (node_host.id.value > initial_member_count(world)) return ids;
-  const node::Options& options = node_host.node->options();
+  const node::Options& options = full_node(node_host).options();
   const bitcask::DirectoryIds preassigned_ids =
       bitcask::bootstrapped_ids({.cluster = options.cluster, .node = node_host.id}, options.voters);
   ids.resize(bitcask::kIdsFileBytes);

@@ -3,6 +3,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -17,7 +18,7 @@ std::string printable_value(const node::Node& node, const Disk& disk,
     return quote_if_needed(as_text(lookup.value));
   }
   if (lookup.location.is_lost()) return "(damaged)";
-  std::vector<std::byte> bytes = disk.bytes_at(lookup.location);
+  std::vector<std::byte> bytes = record_bytes(disk, lookup.location);
   const auto record = node.store().check_record(lookup.location, bytes);
   return record ? quote_if_needed(as_text(record->value)) : "(not readable)";
 }
@@ -79,7 +80,7 @@ std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
   if (lookup.where == bitcask::KeyLookup::Where::absent) return std::optional<std::string>{};
   if (lookup.where == bitcask::KeyLookup::Where::memory) return std::string{as_text(lookup.value)};
   const bitcask::RecordLocation& value_location = lookup.location;
-  std::vector<std::byte> bytes = disk.bytes_at(value_location);
+  std::vector<std::byte> bytes = record_bytes(disk, value_location);
   const auto record = bitcask::decode_record(
       bytes, bitcask::location_mask(value_location.segment, value_location.offset));
   if (!record || as_text(record->key) != key) return std::nullopt;
@@ -87,15 +88,17 @@ std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
 }
 
 // Tries the cache first, which holds every entry that is not yet durable.
-std::vector<std::byte> FullNode::command_at(const Disk& disk, LogIndex index) const {
+std::string FullNode::describe_command(const Disk& disk, LogIndex index) const {
   const bitcask::Store& store = node_.store();
-  if (const auto payload = store.payload(index)) return {payload->begin(), payload->end()};
+  if (const auto payload = store.payload(index)) {
+    return format_payload(node_.options().type, *payload);
+  }
   const u32 size = raft()->log().entry(index).size;
   bitcask::RecordLocation value_location = store.record_location(index, 0, size);
   value_location.length = size;  // RecordLocation rounds lengths up.
-  std::vector<std::byte> bytes = disk.bytes_at(value_location);
+  std::vector<std::byte> bytes = record_bytes(disk, value_location);
   bitcask::mask_payload(bytes, value_location.segment, value_location.offset);
-  return bytes;
+  return format_payload(node_.options().type, bytes);
 }
 
 }  // namespace snowflk::sim

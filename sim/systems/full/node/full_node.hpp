@@ -3,11 +3,12 @@
 
 #include "core/node/node.hpp"
 #include "sim/story/actor.hpp"
+#include "sim/systems/raft/node_options.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-class FullNode final : public SimNode {
+class FullNode final : public SimNode, public ReplicaState, public NodeDescription {
  public:
   FullNode(const WorldOptions& world, NodeId id) : node_(node_options(world, id)) {}
   [[nodiscard]] const node::Node& core() const { return node_; }
@@ -17,7 +18,6 @@ class FullNode final : public SimNode {
   }
   void walk(state::Visitor& visitor) const override;
   // Defined in boot.cpp.
-  void prepare_disk(Disk& disk, const WorldOptions& world) const override;
   void boot(Host& node_host, const LifecycleContext& world, BootBuffers& boot_buffers) override;
 
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override {
@@ -25,17 +25,11 @@ class FullNode final : public SimNode {
   }
   void on_events(World& world, Host& host, std::span<const node::Event> events) override;
   void after_step(World& world, const node::Effects& effects) override;
-  void complete_view(StepView& view) const override;
-  [[nodiscard]] bool forge(ForgedMessage kind, NodeId from, Bytes sent,
-                           std::vector<std::byte>& frame) const override {
-    return forge_message(kind, node_, from, sent, frame);
-  }
-  [[nodiscard]] std::optional<bitcask::RecordLocation> locate(LogIndex index) const override {
-    return node_.store().record_location(index, 0, 1);
-  }
-
-  [[nodiscard]] const node::Options& options() const override { return node_.options(); }
   [[nodiscard]] node::Phase phase() const override { return node_.phase(); }
+  [[nodiscard]] NodeTraits traits() const override { return {.yields_between_tasks = true}; }
+  [[nodiscard]] const ReplicaState& replica() const override { return *this; }
+  [[nodiscard]] const NodeDescription& description() const override { return *this; }
+
   [[nodiscard]] const raft::Raft* raft() const override { return node_.raft(); }
   [[nodiscard]] LogIndex applied_index() const override { return node_.applied_index(); }
   [[nodiscard]] LogIndex durable_index() const override { return node_.durable_index(); }
@@ -43,8 +37,16 @@ class FullNode final : public SimNode {
   [[nodiscard]] const AnyMachine* user_state_machine() const override {
     return node_.replica().machine().typed();
   }
+  [[nodiscard]] bool runs_older_state_machine(const WorldOptions& world) const override {
+    return node_.options().type != world.type;
+  }
+  [[nodiscard]] std::optional<EntryContext> context_of(LogIndex index) const override;
+  [[nodiscard]] std::optional<FileLocation> locate(LogIndex index) const override;
+  [[nodiscard]] bool has_stored_vote(const Disk& disk) const override;
   [[nodiscard]] bool accepts_frame(NodeId from) const override;
-  [[nodiscard]] bool yields_between_tasks() const override { return true; }
+  bool forge(ForgedMessage kind, NodeId from, Bytes sent,
+             std::vector<std::byte>& frame) const override;
+  void complete_view(StepView& view) const override;
 
   // Defined in description.cpp.
   [[nodiscard]] NodeActivity activity() const override;
@@ -53,7 +55,7 @@ class FullNode final : public SimNode {
   [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 max_keys) const override;
   [[nodiscard]] std::optional<std::optional<std::string>> value_of(
       const Disk& disk, std::string_view key) const override;
-  [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
+  [[nodiscard]] std::string describe_command(const Disk& disk, LogIndex index) const override;
   [[nodiscard]] bool ignores(NodeId peer) const override;
 
  private:

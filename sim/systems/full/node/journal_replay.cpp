@@ -207,7 +207,7 @@ bool JournalReplay::operator()(World& world, const ScheduledEvent& scheduled_eve
     record.bytes = frame->frame;
     std::get<FrameDelivered>(record.what).sender_accepted =
         node_host.node->phase() == node::Phase::running &&
-        node_host.node->accepts_frame(frame->from);
+        node_host.replica().accepts_frame(frame->from);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
     if (read->bytes) record.bytes_returned = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {

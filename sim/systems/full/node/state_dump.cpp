@@ -3,6 +3,7 @@
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
+#include "sim/journal/node_state.hpp"
 #include "sim/state/walk.hpp"
 
 namespace snowflk::sim::state {
@@ -69,7 +70,7 @@ std::string dump_persistent_state(const node::Node& node) {
 Sizes sizes_of(const node::Node& node) {
   Sizes sizes;
   Visitor visitor{sizes};
-  walk(visitor, node);
+  journal::walk_node(visitor, node);
   return sizes;
 }
 

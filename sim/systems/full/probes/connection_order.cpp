@@ -162,7 +162,7 @@ class CountingConnection {
 
   void check_wait() {
     const World& world = shared_.probe.world();
-    const raft::Raft* raft = world.is_up(node_) ? world.host(node_).node->raft() : nullptr;
+    const raft::Raft* raft = world.is_up(node_) ? world.host(node_).replica().raft() : nullptr;
     if (raft == nullptr || raft->configuration_index() != LogIndex{}) return;
     const LogIndex index = raft->commit_index();
     std::vector<LogIndex> match_indexes;
@@ -175,8 +175,8 @@ class CountingConnection {
         match_indexes.push_back(raft->progress(id).match_index);
       }
       const Host& host = world.host(id);
-      if (host.node->raft() == nullptr || host.disk.has_had_data_fault() ||
-          host.node->durable_index() >= index) {
+      if (host.replica().raft() == nullptr || host.disk.has_had_data_fault() ||
+          host.replica().durable_index() >= index) {
         followers_with_entry += 1;
       }
     }

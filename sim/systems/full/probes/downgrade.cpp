@@ -13,7 +13,7 @@ void check_downgrade_rejected(QuiescentProbe& probe) {
   for (const NodeId node : world.member_ids()) {
     const Host& host = world.host(node);
     const u16 version =
-        full_node(host).versions().last_activation_at(host.node->applied_index()).second;
+        full_node(host).versions().last_activation_at(host.replica().applied_index()).second;
     if (version == 0 || !host.disk.damages().empty()) continue;
     probe.expect(is_too_new_for(host, static_cast<u16>(version - 1)),
                  fmt::format("an earlier version would open the directory of n{}, though it must "

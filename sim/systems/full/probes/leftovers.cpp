@@ -6,7 +6,9 @@
 #include <vector>
 
 #include <fmt/format.h>
+
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -22,7 +24,7 @@ u64 record_size_on_disk(const QuiescentProbe& probe, NodeId id, u64 slot) {
   if (!bitcask::Records::is_on_disk(slot)) return 0;
   const auto location = bitcask::RecordLocation::unpack(slot);
   if (location.is_lost()) return 0;
-  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(location);
+  std::vector<std::byte> bytes = record_bytes(world.host(id).disk, location);
   const auto record = full_node(world, id).store().check_record(location, bytes);
   return record ? record->bytes : 0;
 }

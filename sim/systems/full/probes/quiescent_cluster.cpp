@@ -31,7 +31,7 @@ bool await_write_accepted(QuiescentProbe& probe, NodeId node) {
   while (world.now() < end && !probe.violation()) {
     // A user-defined state machine rejects this write locally, so also check for a leader.
     if (probe.request_succeeds(node, kProbeWrite)) {
-      const raft::Raft* const raft = world.host(node).node->raft();
+      const raft::Raft* const raft = world.host(node).replica().raft();
       if (raft != nullptr && !raft->leader().nobody()) return true;
     }
     probe.run_for(probe.heartbeat());

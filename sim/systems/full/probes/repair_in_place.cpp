@@ -8,6 +8,7 @@
 
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -56,7 +57,7 @@ std::optional<CorruptionTarget> random_value_byte(const World& world, NodeId id,
   if (locations.empty()) return std::nullopt;
   const bitcask::RecordLocation location = locations[prng.below(locations.size())];
   const bitcask::FileId file = bitcask::data_file(location.segment);
-  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(location);
+  std::vector<std::byte> bytes = record_bytes(world.host(id).disk, location);
   const auto record = store.check_record(location, bytes);
   if (!record || record->value.empty() || record->key.empty()) return std::nullopt;
   const auto value_offset = static_cast<u64>(record->value.data() - bytes.data());

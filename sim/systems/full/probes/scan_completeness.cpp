@@ -11,7 +11,7 @@
 #include "core/wire/resp_reply.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/nodes/described_node.hpp"
+#include "sim/world/nodes/node_description.hpp"
 
 namespace snowflk::sim {
 

@@ -141,7 +141,7 @@ TEST_CASE("a hint that has lost its last chunks hides no keys") {
   auto& bytes = disk.at(first_hint(bitcask::FileKind::hint));
   const MutableBytes rest = MutableBytes{bytes}.subspan(bitcask::kChunkHeaderBytes +
                                                         bitcask::load_le<u32>(bytes.data() + 4));
-  REQUIRE_FALSE(bitcask::all_zero(rest));
+  REQUIRE_FALSE(all_zero(rest));
   std::ranges::fill(rest, std::byte{0});
   if (GENERATE(false, true)) {  // Before snowflk 0.3, chunks had no continuation flag.
     std::vector<std::byte> old;

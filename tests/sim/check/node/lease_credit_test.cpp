@@ -14,7 +14,7 @@ TEST_CASE("skipped time counts towards the current lease promise, but not toward
   REQUIRE(run.run_for(seconds(2)));
   Host& voter = run.controls().host(NodeId{run.world.leader().value % 3 + 1});
   const auto is_covered_at_expiry = [&] {
-    const raft::Raft& raft = *voter.node->raft();
+    const raft::Raft& raft = *voter.replica().raft();
     REQUIRE(raft.is_promised(voter.clock.monotonic(run.world.now())));
     return voter.keeps_promise(raft, raft.promised_until());
   };

@@ -188,7 +188,7 @@ TEST_CASE("the leader is left out more often than any other node") {
     World world{options};
     while (world.leader().nobody() && world.step()) {
     }
-    const std::vector<FaultyNode> drawn = world.system().choose_permanent_faults(world);
+    const std::vector<FaultyNode> drawn = world.system().faults->choose_permanent_faults(world);
     REQUIRE_FALSE(drawn.empty());
     first_leads += drawn.front().node == world.leader() ? 1U : 0U;
   }
@@ -209,7 +209,7 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
       REQUIRE(ScriptControls{world}.corrupt_byte(NodeId{id},
                                                  bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
     }
-    for (const FaultyNode& out : world.system().choose_permanent_faults(world)) {
+    for (const FaultyNode& out : world.system().faults->choose_permanent_faults(world)) {
       CHECK(out.node <= NodeId{2});
     }
   }

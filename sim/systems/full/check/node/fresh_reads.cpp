@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
+#include "core/kv/service.hpp"
 #include "sim/systems/core_raft/step_sampling.hpp"
 #include "sim/systems/full/check/node/node_probe_view.hpp"
 #include "sim/systems/full/node/full_node.hpp"

@@ -16,7 +16,7 @@ namespace {
 /// rates. A voter whose data directory was wiped or rolled back is exempt.
 bool honors_lease_grant(const Host& voter, const raft::Raft& voter_raft, const Host& leader,
                         VirtualTime now) {
-  const raft::Raft& raft = *leader.node->raft();
+  const raft::Raft& raft = *leader.replica().raft();
   if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
   if (full_node(leader).directories().table().id_of(voter.id) !=
       full_node(voter).directories().own()) {
@@ -35,8 +35,8 @@ i64 max_abs_drift_ppm(const Host& first_host, const Host& other) {
 Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
                     CheckedProperties& checked) {
   checked.note("exclusive_lease");
-  const raft::Raft& holder_raft = *holder.node->raft();
-  const raft::Raft& raft = *other.node->raft();
+  const raft::Raft& holder_raft = *holder.replica().raft();
+  const raft::Raft& raft = *other.replica().raft();
   const auto lease_violation = [&](ViolatedProperty property, const std::string& description) {
     return violation_of(
         property,
@@ -68,7 +68,7 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& vot
   const NodeId id = world.leader();
   if (id.nobody() || id == voter.id) return false;
   const Host& leader = world.host(id);
-  return leader.node->raft()->has_lease(leader.clock.monotonic(world.now())) &&
+  return leader.replica().raft()->has_lease(leader.clock.monotonic(world.now())) &&
          max_abs_drift_ppm(leader, voter) <= world.options().node.lease_drift_ppm &&
          !honors_lease_grant(voter, voter_raft, leader, world.now());
 }
@@ -87,7 +87,7 @@ bool clock_faults_explain(const World& world, const Violation& found) {
 
 Finding LeaseChecker::observe(const World& world, NodeId stepped_node, CheckedProperties& checked) {
   const Host& stepped_host = world.host(stepped_node);
-  const raft::Raft* raft = stepped_host.node->raft();
+  const raft::Raft* raft = stepped_host.replica().raft();
   const bool is_leader = raft != nullptr && raft->role() == raft::Role::leader;
   possible_leader_mask_ = is_leader ? possible_leader_mask_ | node_mask_of(stepped_host.id)
                                     : possible_leader_mask_ & ~node_mask_of(stepped_host.id);
@@ -97,9 +97,10 @@ Finding LeaseChecker::observe(const World& world, NodeId stepped_node, CheckedPr
     const bool other_may_hold_lease = (possible_leader_mask_ & node_mask_of(NodeId{id})) != 0;
     if (id == stepped_host.id.value || (!holds_lease && !other_may_hold_lease)) continue;
     const Host& other = world.host(NodeId{id});
-    if (!other.running || other.node->raft() == nullptr) continue;
+    if (!other.running || other.replica().raft() == nullptr) continue;
     const i64 drift_bound_ppm = world.options().node.lease_drift_ppm;
-    if (other_may_hold_lease && other.node->raft()->has_lease(other.clock.monotonic(world.now()))) {
+    if (other_may_hold_lease &&
+        other.replica().raft()->has_lease(other.clock.monotonic(world.now()))) {
       if (Finding finding =
               check_lease(other, stepped_host, world.now(), drift_bound_ppm, checked)) {
         return finding;

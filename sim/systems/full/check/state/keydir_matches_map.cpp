@@ -3,6 +3,7 @@
 #include "sim/history/linearizability.hpp"
 #include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -84,7 +85,7 @@ class KeydirComparison {
     const auto expected = map_.find(key);
     std::string message = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
     message += description;
-    message += " after entry " + std::to_string(host_.node->applied_index().value);
+    message += " after entry " + std::to_string(host_.replica().applied_index().value);
     message += ", but according to the log it has ";
     message += expected == map_.end() ? "none" : quoted(expected->second, 40);
     message += " (seen at " + text_of(at_) + ")";
@@ -126,7 +127,7 @@ bool has_lost_value(const Host& host, std::string_view key) {
   if (lookup.where != bitcask::KeyLookup::Where::file) return false;
   const bitcask::RecordLocation& record_location = lookup.location;
   if (record_location.is_lost()) return true;
-  std::vector<std::byte> bytes = host.disk.bytes_at(record_location);
+  std::vector<std::byte> bytes = record_bytes(host.disk, record_location);
   return !full_node(host).store().check_record(record_location, bytes);
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/kv/service.hpp"
 #include "core/kv/watch_table.hpp"
 #include "core/node/node.hpp"
 #include "sim/check/clients/log_replay.hpp"

@@ -10,6 +10,7 @@
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/state_dump.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -24,7 +25,7 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
       !host.running || host.node->phase() == node::Phase::waiting) {
     return SkipReason::no_case;
   }
-  if (host.runs_older_state_machine(world.options())) return SkipReason::older_release;
+  if (host.replica().runs_older_state_machine(world.options())) return SkipReason::older_release;
   if (host.rolled_back || any_node_has_diverged(world)) return SkipReason::tampered;
   if (host.disk.ignores_syncs() || host.disk.counters().ignored_syncs != 0) {
     return SkipReason::beyond_bounds;
@@ -90,10 +91,10 @@ std::string describe_lost_durable_state(const World& world, const Host& host,
   if (!finding) finding = AcknowledgedEntries{expectations.entries}.observe(view);
   if (!finding) finding = StateDigest{expectations.digests}.observe(view);
   if (finding) return finding->sentence;
-  if (view.log->last_index() < host.node->applied_index()) {
+  if (view.log->last_index() < host.replica().applied_index()) {
     return fmt::format(
         "it lacks an entry that it has applied: the recovered log ends at {}, expected at least {}",
-        view.log->last_index().value, host.node->applied_index().value);
+        view.log->last_index().value, host.replica().applied_index().value);
   }
   // A node that lost both id files has a new identity, so no member counts its vote.
   const bool has_new_identity = !isolated_node.disk().damages().empty() &&
@@ -183,7 +184,7 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
   Prng prng{probe_seed, 3, 0};
   Disk& disk = isolated_node.disk();
   const u64 directory = full_node(host).directories().own();
-  const bool is_killed = probe_seed % 2 == 0 && disk.recorded_log_end(directory).has_value();
+  const bool is_killed = probe_seed % 2 == 0 && recorded_log_end(disk, directory).has_value();
   isolated_node.crash(is_killed ? CrashKind::process : CrashKind::machine, Unsynced::drawn);
   const auto range = disk.draw_range_to_damage(prng);
   if (!range) return std::nullopt;
@@ -192,7 +193,7 @@ Finding probe_damaged_range(const World& world, const Host& host, u64 probe_seed
   const bool hits_durable_batch =
       range->file.kind == bitcask::FileKind::segment &&
       std::pair{range->file.number, range->offset} <= std::pair{last.segment, last.offset};
-  if (!(is_killed && hits_durable_batch) && !disk.is_detectable(*range, directory)) {
+  if (!(is_killed && hits_durable_batch) && !is_detectable(disk, *range, directory)) {
     return std::nullopt;
   }
   expectations.checked.note("damage_is_noticed");
@@ -268,10 +269,10 @@ Finding probe_crash_recovery(const World& world, NodeId id, u64 probe_seed,
     failure = describe_state_change(full_node(host), isolated_node.node());
   }
   if (failure.empty()) {
-    if (probe_seed % 3 == 2 && host.node->raft() != nullptr) {
+    if (probe_seed % 3 == 2 && host.replica().raft() != nullptr) {
       return probe_damaged_range(world, host, probe_seed, expectations, trace);
     }
-    const bool injects_damage = probe_seed % 3 == 1 && host.node->raft() != nullptr;
+    const bool injects_damage = probe_seed % 3 == 1 && host.replica().raft() != nullptr;
     return injects_damage ? probe_damaged_file(world, host, probe_seed, expectations, trace)
                           : std::nullopt;
   }

@@ -19,7 +19,7 @@ IsolatedNode::IsolatedNode(const Host& host, const WorldOptions& world, VirtualT
       now_(host.clock.now(now)),
       prng_(seed, 0, 0),
       disk_(host.disk),
-      options_(host.node->options()),
+      options_(full_node(host).options()),
       node_(options_),
       view_(std::move(view)) {
   options_.bootstrap = false;

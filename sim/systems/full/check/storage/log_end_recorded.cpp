@@ -6,6 +6,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -31,9 +32,9 @@ std::optional<SkipReason> log_end_skip_reason(const Disk& disk) {
 Finding check_receipt(const Host& host, const StepView& view, u64 sequence) {
   const node::Node& node = full_node(host);
   const u64 directory = node.directories().own();
-  const auto cached = host.disk.recorded_log_end(directory, CrashKind::process);
+  const auto cached = recorded_log_end(host.disk, directory, CrashKind::process);
   const bool is_named = cached && cached->batch >= bitcask::BatchId{node.incarnation(), sequence};
-  if (is_named || !host.disk.recorded_log_end(directory)) return std::nullopt;  // or no file yet
+  if (is_named || !recorded_log_end(host.disk, directory)) return std::nullopt;  // or no file yet
   if (const auto why = log_end_skip_reason(host.disk)) return view.skip("log_end_recorded", *why);
   return violation_of("log_end_recorded",
                       fmt::format("node {} relies on its batch {} at {}, but has not written that "
@@ -89,7 +90,7 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   progress.unrecorded_batch =
       required_batch.sequence == progress.durable_batch ? 0 : progress.durable_batch;
   progress.unrecorded_since = view.clock;
-  const auto recorded = host.disk.recorded_log_end(node.directories().own());
+  const auto recorded = recorded_log_end(host.disk, node.directories().own());
   if (recorded && recorded->batch >= required_batch) {
     view.mark_property_checked("log_end_recorded");
     return std::nullopt;

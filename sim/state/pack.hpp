@@ -5,14 +5,14 @@
 #include <string>
 
 #include "core/base/assert.hpp"
-#include "sim/journal/serialize.hpp"
+#include "sim/state/serialize.hpp"
 
 namespace snowflk {
 
 template <class T>
 std::string pack(const T& result) {
   std::vector<std::byte> bytes;
-  sim::journal::Saver saver{bytes};
+  sim::state::Saver saver{bytes};
   serialize(saver, const_cast<T&>(result));  // A Saver changes nothing.
   return std::string{as_text(bytes)};
 }
@@ -20,8 +20,7 @@ std::string pack(const T& result) {
 /// REQUIRES: `bytes` came from pack<T>() in the same program.
 template <class T>
 T unpack(std::string_view bytes) {
-  const node::Options default_options;
-  sim::journal::Loader loader{as_bytes(bytes), default_options};
+  sim::state::Loader loader{as_bytes(bytes)};
   T result{};
   serialize(loader, result);
   SNOWFLK_ASSERT(!loader.failed() && loader.at_end());

@@ -1,13 +1,14 @@
-#include "sim/clients/workload.hpp"
+#include "sim/clients/command_workload.hpp"
 
 #include <algorithm>
 #include <array>
 
-#include "core/kv/service.hpp"
+#include "core/bitcask/io/layout.hpp"
 #include "sim/base/log_uniform.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/clients/colliding_keys.hpp"
 #include "sim/clients/random_call.hpp"
+#include "sim/state/walk.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/random.hpp"
 
@@ -78,9 +79,10 @@ void draw_user_command(const AnyType& type, const AnyMachine* user_state, bool o
 
 }  // namespace
 
-Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandMix commands,
-                   const NodeSettings& node)
-    : type_(type),
+CommandWorkload::CommandWorkload(const WorkloadOptions& options, const kv::Service& service,
+                                 CommandMix commands, const NodeSettings& node)
+    : service_(&service),
+      type_(service.type()),
       commands_(commands),
       size_thresholds_(size_thresholds_of(node)),
       options_(options),
@@ -99,12 +101,24 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandM
   last_values_.resize(keys_.size());
 }
 
-std::size_t Workload::counter_key(Prng& prng) const {
+void CommandWorkload::walk(state::Visitor& visitor) const { state::walk_members(visitor, *this); }
+
+std::expected<void, std::string> CommandWorkload::encode(std::span<const std::string_view> words,
+                                                         std::vector<std::byte>& request) const {
+  std::vector<Bytes> args;
+  args.reserve(words.size());
+  for (const std::string_view word : words) args.push_back(as_bytes(word));
+  const auto encoded = service_->encode(args, request);
+  if (!encoded) return std::unexpected(encoded.error().text);
+  return {};
+}
+
+std::size_t CommandWorkload::counter_key(Prng& prng) const {
   if (counter_keys_ == 0) return string_keys_ - 1;
   return string_keys_ + prng.below(counter_keys_);
 }
 
-std::string Workload::unique_value(u32 client, std::size_t key, Prng& values) {
+std::string CommandWorkload::unique_value(u32 client, std::size_t key, Prng& values) {
   values_generated_ += 1;
   if (commands_ == CommandMix::integer_registers) {
     return last_values_[key] = std::to_string(values_generated_);
@@ -123,7 +137,7 @@ std::string Workload::unique_value(u32 client, std::size_t key, Prng& values) {
 }
 
 /// Returns a small integer, an int64 boundary value, or a malformed number.
-std::string Workload::random_number(Prng& prng) {
+std::string CommandWorkload::random_number(Prng& prng) {
   constexpr std::array kInt64Limits = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
   constexpr std::array kMalformedNumbers = {
       ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
@@ -133,7 +147,8 @@ std::string Workload::random_number(Prng& prng) {
   return std::to_string(static_cast<i64>(prng.below(200)) - 100);
 }
 
-std::string Workload::random_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
+std::string CommandWorkload::random_value(u32 client, std::size_t key, Prng& prng,
+                                          bool may_be_long) {
   const u64 roll = prng.below(16);
   if (roll == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
   if (roll < 4) return random_number(prng);
@@ -145,7 +160,8 @@ std::string Workload::random_value(u32 client, std::size_t key, Prng& prng, bool
 }
 
 /// Generates a random command from the command table, with valid or invalid arguments.
-void Workload::draw_from_command_table(u32 client, Prng& prng, std::vector<std::string>& words) {
+void CommandWorkload::draw_from_command_table(u32 client, Prng& prng,
+                                              std::vector<std::string>& words) {
   // Only the first arguments may be large, so that commands and replies stay within size limits.
   constexpr std::size_t kWordsWithLongValues = 8;
   constexpr u64 kWordBytesMax = 1 << 20;
@@ -167,14 +183,14 @@ void Workload::draw_from_command_table(u32 client, Prng& prng, std::vector<std::
                            options_.command_bias_seed);
 }
 
-std::size_t Workload::final_reads() const {
+std::size_t CommandWorkload::final_reads() const {
   if (commands_ != CommandMix::all) return std::min(keys_.size(), kFinalReadsMax);
   return type_ != nullptr ? read_command_indexes(*type_).size() * kCallsPerReadCommand
                           : keys_.size();
 }
 
-std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words,
-                                      const AnyMachine* user_state) const {
+std::size_t CommandWorkload::draw_final_read(std::size_t number, std::vector<std::string>& words,
+                                             const AnyMachine* user_state) const {
   if (type_ != nullptr) {
     const std::vector<std::size_t> reads = read_command_indexes(*type_);
     Random random{number};
@@ -189,8 +205,8 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
   return number;
 }
 
-void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
-                    const AnyMachine* user_state) {
+void CommandWorkload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
+                           const AnyMachine* user_state) {
   if (type_ != nullptr) {
     return draw_user_command(*type_, user_state, client <= options_.readers, prng, words);
   }
@@ -217,8 +233,8 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
   draw_basic_command(client, prng, values, words);
 }
 
-void Workload::draw_basic_command(u32 client, Prng& prng, Prng& values,
-                                  std::vector<std::string>& words) {
+void CommandWorkload::draw_basic_command(u32 client, Prng& prng, Prng& values,
+                                         std::vector<std::string>& words) {
   const auto new_unique_value = [&](std::size_t key) { return unique_value(client, key, values); };
   const u64 roll = prng.below(100);
   words.clear();

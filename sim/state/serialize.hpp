@@ -2,8 +2,9 @@
 // (core/base/state.hpp).
 //
 // One traversal, `serialize()`, both saves and loads, so the two cannot disagree. Members marked
-// SNOWFLK_NOT_STATE keep the value they were constructed with. The layout follows the member lists,
-// so only the build that wrote the bytes can read them.
+// SNOWFLK_NOT_STATE keep the value they were constructed with, unless the archive has a
+// serialize_option() for their type. The layout follows the member lists, so only the build that
+// wrote the bytes can read them.
 #pragma once
 
 #include <algorithm>
@@ -19,11 +20,9 @@
 #include "core/base/hash.hpp"
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/api/part_options.hpp"
 #include "sim/state/walk.hpp"
-#include "snowflk/any_machine.hpp"
 
-namespace snowflk::sim::journal {
+namespace snowflk::sim::state {
 
 class Saver {
  public:
@@ -37,7 +36,6 @@ class Saver {
     raw(&count, sizeof count);
     return count;
   }
-  /// Always false. Exists so that code shared with `Loader` can test for the end of the input.
 
  private:
   std::vector<std::byte>& out_;
@@ -48,7 +46,7 @@ class Loader {
  public:
   static constexpr bool kIsLoading = true;
   /// `from` must outlive the loaded value, whose string views and byte spans point into it.
-  Loader(Bytes from, const node::Options& options) : remaining_(from), options_(options) {}
+  explicit Loader(Bytes from) : remaining_(from) {}
   void raw(void* at, std::size_t size) {
     const Bytes bytes = borrow(size);
     if (bytes.size() == size && size > 0) std::memcpy(at, bytes.data(), size);
@@ -72,18 +70,14 @@ class Loader {
   [[nodiscard]] bool failed() const { return failed_; }
   [[nodiscard]] bool at_end() const { return remaining_.empty(); }
 
+  /// A derived archive can construct types that have no default constructor.
   template <class T>
   [[nodiscard]] T make_default() const {
-    if constexpr (std::is_same_v<T, raft::Raft>) {
-      return raft::Raft{node::raft_options(options_), {}, raft::Log{}, {}, Prng{1, 1, 1}, {}};
-    } else {
-      return T{};
-    }
+    return T{};
   }
 
  private:
   Bytes remaining_;
-  const node::Options& options_;
   bool failed_ = false;
 };
 
@@ -167,7 +161,7 @@ void serialize_container(Archive& archive, std::variant<Ts...>& value) {
 
 /// The state machine saves and loads itself: only it knows its members.
 template <class Archive>
-void serialize_machine(Archive& archive, machine::MachineHolder& contents) {
+void serialize_machine(Archive& archive, auto& contents) {
   if constexpr (Archive::kIsLoading) {
     const Bytes saved = archive.borrow(archive.size());
     if (!contents->load(saved)) archive.fail();
@@ -203,10 +197,8 @@ void serialize_members(Archive& archive, T& value) {
                                                          const Member& member) {
         // The cast is safe: `value` is not const, so neither are its members.
         if constexpr (kIsState) serialize(archive, const_cast<Member&>(member));
-        // Options are normally skipped, but these two are only set when the node boots.
-        if constexpr (std::is_same_v<Member, bitcask::StoreOptions>) {
-          serialize(archive, const_cast<u64&>(member.entropy));
-          serialize(archive, const_cast<u64&>(member.directory));
+        if constexpr (requires { archive.serialize_option(member); }) {
+          archive.serialize_option(member);
         }
       };
       (each(std::bool_constant<kList[kAt].is_state>{}, members), ...);
@@ -237,4 +229,4 @@ void serialize(Archive& archive, T& value) {
   }
 }
 
-}  // namespace snowflk::sim::journal
+}  // namespace snowflk::sim::state

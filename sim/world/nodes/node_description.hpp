@@ -13,6 +13,7 @@
 namespace snowflk::sim {
 
 class Disk;
+struct UserCall;
 namespace story {
 struct Actor;
 }
@@ -59,7 +60,7 @@ struct StepNotes {
   std::optional<bool> is_notable{};
 };
 
-class DescribedNode : public Polymorphic {
+class NodeDescription : public Polymorphic {
  public:
   [[nodiscard]] virtual NodeActivity activity() const { return {}; }
   [[nodiscard]] virtual NodeStatus status() const { return {}; }
@@ -76,11 +77,13 @@ class DescribedNode : public Polymorphic {
       const Disk& /*disk*/, std::string_view /*key*/) const {
     return std::nullopt;
   }
-  /// Returns the payload of a log entry. REQUIRES: the entry is in the node's log.
-  [[nodiscard]] virtual std::vector<std::byte> command_at(const Disk& /*disk*/,
-                                                          LogIndex /*index*/) const {
-    return {};
+  /// The command in a log entry, as a client would type it. REQUIRES: the entry is in the log.
+  [[nodiscard]] virtual std::string describe_command(const Disk& /*disk*/,
+                                                     LogIndex /*index*/) const {
+    return "command";
   }
+  /// Appends the calls that the last step made into user code.
+  virtual void append_calls(std::vector<UserCall>& /*calls*/) const {}
   /// Returns true if the node silently drops all messages from `peer`.
   [[nodiscard]] virtual bool ignores(NodeId /*peer*/) const { return false; }
 

@@ -7,9 +7,6 @@
 
 namespace snowflk::sim {
 
-/// The payload of entry `index` in a preloaded log: SET x <index>.
-std::vector<std::byte> preloaded_entry_payload(LogIndex index);
-
 /// Writes the files for `start` durably to `disk`. REQUIRES: !invalid(options).
 void preload_directory(NodeId node, const StartingLog& start, const WorldOptions& options,
                        Disk& disk);

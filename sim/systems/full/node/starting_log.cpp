@@ -1,23 +1,11 @@
-#include "sim/disk/starting_log.hpp"
-
-#include <array>
-#include <string>
+#include "sim/systems/full/node/starting_log.hpp"
 
 #include "core/bitcask/testing/image.hpp"
-#include "core/kv/command.hpp"
 #include "core/raft/messages.hpp"
 #include "sim/base/text/configuration_text.hpp"
+#include "sim/systems/raft/node_options.hpp"
 
 namespace snowflk::sim {
-
-std::vector<std::byte> preloaded_entry_payload(LogIndex index) {
-  std::vector<std::byte> command;
-  const std::string value = std::to_string(index.value);
-  const std::array<std::string_view, 3> words{"SET", "x", value};
-  const auto encoded = kv::encode_command(words, command);
-  SNOWFLK_ASSERT(encoded.has_value());
-  return command;
-}
 
 void preload_directory(NodeId node, const StartingLog& start, const WorldOptions& options,
                        Disk& disk) {
@@ -41,7 +29,7 @@ void preload_directory(NodeId node, const StartingLog& start, const WorldOptions
   bitcask::StoreOptions store;
   store.cluster = ClusterId{kSimulatedClusterId};
   store.node = node;
-  store.members = node_options(options, node).voters;
+  store.members = initial_members(options);
   store.segment_bytes = options.node.segment_bytes;
   store.batch_bytes_max = options.node.batch_bytes_max;
   store.cache_bytes = options.node.value_cache_bytes;
