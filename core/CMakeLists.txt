@@ -1,7 +1,7 @@
 # The core: a pure function, built from the standard library alone.
 file(GLOB_RECURSE raft_sources CONFIGURE_DEPENDS base/*.cpp trace/*.cpp raft/*.cpp)
-file(GLOB_RECURSE store_sources CONFIGURE_DEPENDS bitcask/*.cpp wire/*.cpp machine/*.cpp kv/*.cpp node/*.cpp
-     typed/*.cpp)
+file(GLOB_RECURSE store_sources CONFIGURE_DEPENDS
+  io/*.cpp bitcask/*.cpp wire/*.cpp machine/*.cpp kv/*.cpp node/*.cpp typed/*.cpp)
 
 # These belong to snowflk_image: a server does not need them.
 list(FILTER store_sources EXCLUDE REGEX "/bitcask/testing/")
@@ -40,7 +40,7 @@ target_compile_options(snowflk_core PRIVATE -fno-exceptions ${without_type_names
 target_precompile_headers(snowflk_core REUSE_FROM snowflk_raft_objects)
 
 snowflk_join(snowflk_core node node/)
-snowflk_join(snowflk_core bitcask bitcask/)
+snowflk_join(snowflk_core bitcask io/ bitcask/)
 snowflk_join(snowflk_core machines)
 # Other builds compile each file of Raft alone: the tests link a planted fault in place of one.
 if(SNOWFLK_SANITIZE OR NOT SNOWFLK_TESTS)

@@ -23,8 +23,9 @@ endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, --maelstrom, and what
 # reads past runs.
-snowflk_take(other_sources sim_sources hunt play search timeline base/text/exact_json.cpp
-  chain/read history/read page/history scenario/file/schema swarm/chosen systems/maelstrom)
+snowflk_take(other_sources sim_sources search report/play report/timeline report/chain/read
+  report/page/history base/text/exact_json.cpp checkers/history/read scenario/file/schema
+  workload/swarm/chosen_world.cpp systems/maelstrom)
 add_library(snowflk_sim_run OBJECT ${sim_sources} ${worker_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
 foreach(target snowflk_sim snowflk_sim_run)
@@ -34,12 +35,11 @@ foreach(target snowflk_sim snowflk_sim_run)
 endforeach()
 
 # world.cpp is compiled alone, because tests link their own versions of it (snowflk_planted).
-set(cold chain page story swarm trace_file scenario/file scenario/syntax scenario/verbs
-  systems/full/verbs)
-snowflk_join(snowflk_sim_run checks check history scenario systems/raft systems/core_raft
+set(cold report workload/swarm scenario/file scenario/syntax scenario/verbs systems/full/verbs)
+snowflk_join(snowflk_sim_run checks checkers scenario systems/raft systems/core_raft
   systems/full/check systems/full/converge systems/full/probes EXCEPT ${cold})
-snowflk_join(snowflk_sim_run world EXCEPT ${cold} world/world.cpp)
+snowflk_join(snowflk_sim_run world EXCEPT ${cold} engine/world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
-snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history base)
-snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt systems/maelstrom)
+snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} search/hunt systems/maelstrom)
+snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search checkers base)
 snowflk_join(snowflk_sim readers COLD)

@@ -140,7 +140,7 @@ endforeach()
 snowflk_tests(core/raft LINK snowflk_test_raft snowflk_test_property)
 # Skip these with sanitizers: the swarm test covers the code, and the counts are build-independent.
 if(SNOWFLK_SANITIZE)
-  set(repeated EXCLUDE check/floors_test.cpp world/plan/fault_rates_test.cpp)
+  set(repeated EXCLUDE checkers/floors_test.cpp engine/plan/fault_rates_test.cpp)
 endif()
 snowflk_tests(sim LINK snowflk_sim snowflk_test_property ${repeated})
 snowflk_tests(typed LINK snowflk_sim)

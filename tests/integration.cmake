@@ -14,14 +14,14 @@ set(integration_patterns
   "digests"
   "examples/(counter|endless|judged|locks|profiles|stock)"
   "scripts/.*"
-  "sim/(play/playground|search/exhaustive|search/recorded_worlds|story/order)_test"
+  "sim/(report/play/playground|report/story/order|search/exhaustive|search/recorded_worlds)_test"
   "swarm/beyond"
   "tools/(base/interrupt|hunt/hunt|replay/bisect_command|run/own_files)_test"
   "tools/(campaign|explore)/.*"
   "tools/manual"
   # Tests of the simulator's power to find bugs, most with a bug planted in a copy of the command.
   "examples/tutorial"
-  "sim/(check/floors_test|world/plan/fault_rates_test)"
+  "sim/(checkers/floors_test|engine/plan/fault_rates_test)"
   "tools/.*/planted_.*")
 list(JOIN integration_patterns "|" integration_pattern)
 set(integration_pattern "^(${integration_pattern})$")

@@ -8,15 +8,15 @@
 //     SNOWFLK_STATE(granted_, SNOWFLK_NOT_STATE(names_));
 //   };
 //
-// The simulator uses these lists to compare, hash and print whole simulated clusters (sim/state). A
-// list names every member in declaration order. SNOWFLK_NOT_STATE excludes members such as scratch
-// buffers, options and derived data. An incomplete list fails to compile where it is used, because
-// a structured binding must name every member.
+// The simulator uses these lists to compare, hash and print whole simulated clusters
+// (sim/engine/state). A list names every member in declaration order. SNOWFLK_NOT_STATE excludes
+// members such as scratch buffers, options and derived data. An incomplete list fails to compile
+// where it is used, because a structured binding must name every member.
 #pragma once
 
 namespace snowflk {
 
-/// Friend through which the simulator visits private members (sim/state/walk.hpp).
+/// Friend through which the simulator visits private members (sim/engine/state/walk.hpp).
 struct StateAccess;
 
 }  // namespace snowflk

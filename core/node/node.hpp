@@ -20,9 +20,10 @@
 #include <string_view>
 
 #include "core/bitcask/store/store.hpp"
+#include "core/io/boundary.hpp"
+#include "core/io/phase.hpp"
 #include "core/machine/replica.hpp"
-#include "core/node/api/boundary.hpp"
-#include "core/node/api/phase.hpp"
+#include "core/node/api/options.hpp"
 #include "core/raft/raft.hpp"
 
 namespace snowflk::node {

@@ -7,7 +7,7 @@
 
 #include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/format/manifest.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::real {

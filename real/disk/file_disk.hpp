@@ -17,7 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/os/fd.hpp"
 #include "real/os/histogram.hpp"

@@ -12,7 +12,7 @@
 #include <set>
 #include <string>
 
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 #include "real/disk/directory.hpp"
 #include "real/os/fd.hpp"
 

@@ -1,7 +1,7 @@
 // The interface through which the parts of the server pass inputs to the core.
 #pragma once
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 
 namespace snowflk::real {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 
 namespace snowflk::real {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "core/wire/resp.hpp"
 #include "real/net/stream.hpp"
 #include "real/redis/session.hpp"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "real/config/config.hpp"
 #include "real/peers/status_report.hpp"

@@ -7,7 +7,7 @@
 
 #include <map>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "real/disk/directory.hpp"
 #include "real/net/poller.hpp"
 #include "real/net/step_target.hpp"

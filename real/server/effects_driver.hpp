@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "real/disk/file_disk.hpp"
 #include "real/peers/links.hpp"
 #include "real/redis/clients.hpp"

@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "core/node/api/events.hpp"
+#include "core/io/events.hpp"
 
 namespace snowflk::real {
 

@@ -1,7 +1,7 @@
 // Records which properties a run checked, and why it skipped the others.
 //
 // A checker calls `note()` when it evaluates a property and `skip()` when it cannot. One evaluation
-// is enough to count as checked. sim/check/outcomes.hpp reports the result.
+// is enough to count as checked. sim/checkers/outcomes.hpp reports the result.
 #pragma once
 
 #include <algorithm>

@@ -41,7 +41,7 @@ class Cloned {
   T* operator->() { return value_.get(); }
   const T* operator->() const { return value_.get(); }
 
-  /// Exposes the pointee to state hashing and dumps (sim/state/walk.hpp).
+  /// Exposes the pointee to state hashing and dumps (sim/engine/state/walk.hpp).
   void walk(auto& visitor) const { value_->walk(visitor); }
 
  private:

@@ -1,8 +1,8 @@
 // The classes of random faults, with their frequency, targets and duration.
 //
 // To add a class, add an option with its field and an enumerator with its FaultClassSpec here, and
-// a FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
-// read these lists. A step in sim/swarm/table.cpp enables it in generated worlds.
+// a FaultEffect to sim/engine/faults or to a system. Scenarios, reports, fault coverage and the
+// shrinker read these lists. A step in sim/workload/swarm/table.cpp enables it in generated worlds.
 #pragma once
 
 #include <array>

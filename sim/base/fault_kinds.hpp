@@ -8,7 +8,7 @@
 
 namespace snowflk::sim {
 
-/// Topologies of partial network partitions (sim/network/network_shapes.hpp).
+/// Topologies of partial network partitions (sim/engine/network/cuts.hpp).
 enum class NetworkShape : u8 {
   bridge,      // two halves that do not see each other, and one node that sees both
   ring,        // each node sees its two neighbours
@@ -17,7 +17,7 @@ enum class NetworkShape : u8 {
 inline constexpr unsigned kNetworkShapeCount = 3;
 SNOWFLK_NAMES(NetworkShape, bridge, ring, one_friend);
 
-/// Ways in which a disk sector can fail (sim/disk/sector_faults.hpp).
+/// Ways in which a disk sector can fail (sim/engine/disk/sector_faults.hpp).
 SNOWFLK_ENUM(SectorFaultKind,
              bad_sector,        // a latent sector error: reads fail until it is written again
              stale_read,        // reads return the data from before the last write
@@ -25,7 +25,7 @@ SNOWFLK_ENUM(SectorFaultKind,
              misdirected_write  // the last write went to another location
 );
 
-/// What happens to a contiguous range of a file (sim/disk/disk_ranges.cpp).
+/// What happens to a contiguous range of a file (sim/engine/disk/disk_ranges.cpp).
 SNOWFLK_ENUM(RangeFault, zeroed,
              stale,     // the range holds the previous contents of its blocks
              truncated  // the file ends where the range begins

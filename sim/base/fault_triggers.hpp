@@ -3,8 +3,8 @@
 // kind of file. Trigger ids are derived from the core's types, so new types need no change here.
 #pragma once
 
-#include "core/node/api/boundary.hpp"
-#include "core/node/api/phase.hpp"
+#include "core/io/boundary.hpp"
+#include "core/io/phase.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/base/frame_inspection.hpp"
 

@@ -6,7 +6,7 @@
 #include "core/kv/service.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/system.hpp"
-#include "sim/base/text/configuration_text.hpp"
+#include "sim/base/text/raft_text.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -2,8 +2,8 @@
 //
 // A run is identified by (build, these options, seed). Probabilities are
 // integers in parts per million. Each option is documented once, in its `Field`, which scenarios,
-// their schema and reports all use. `invalid()` validates user input; sim/swarm/swarm.hpp generates
-// random options.
+// their schema and reports all use. `invalid()` validates user input; sim/workload/swarm/swarm.hpp
+// generates random options.
 #pragma once
 
 #include <map>
@@ -337,7 +337,7 @@ struct StartingLog {
   std::vector<Term> entry_terms;
   LogIndex commit_index;  // the node's last known commit index
   /// Configuration entries by log index, which replace the SET there. They may name only initial
-  /// members (syntax: configuration_text.hpp).
+  /// members (syntax: raft_text.hpp).
   std::map<u64, std::string> members{};
 };
 

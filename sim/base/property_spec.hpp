@@ -8,7 +8,7 @@
 
 namespace snowflk::sim {
 
-/// Why a property was not checked. sim/check/outcomes.cpp describes each reason.
+/// Why a property was not checked. sim/checkers/outcomes.cpp describes each reason.
 SNOWFLK_ENUM(SkipReason, no_case, no_feature, ended_early, damaged_disk, disk_errors, little_room,
              tampered, lost_value, older_release, beyond_bounds, no_majority, members_missing,
              not_at_rest, other_faults, busy_node, too_few_members, no_answer, waived,

@@ -9,8 +9,8 @@
 #include <variant>
 
 #include "core/base/describe.hpp"
-#include "core/bitcask/io/disk.hpp"
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
+#include "core/io/disk.hpp"
 #include "core/wire/frame.hpp"
 #include "sim/base/fault_kinds.hpp"
 #include "sim/base/forged_messages.hpp"

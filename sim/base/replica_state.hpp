@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/bounds.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/base/cloned.hpp"
 #include "sim/base/forged_messages.hpp"

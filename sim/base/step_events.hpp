@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
-#include "core/node/api/events.hpp"
+#include "core/io/events.hpp"
 
 namespace snowflk::sim {
 namespace detail {

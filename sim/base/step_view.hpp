@@ -10,14 +10,14 @@
 #include <variant>
 
 #include "core/base/types.hpp"
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/base/checked_properties.hpp"
 #include "sim/base/forged_messages.hpp"
 #include "sim/base/replica_state.hpp"
 #include "sim/base/step_events.hpp"
-#include "sim/base/text/configuration_text.hpp"
+#include "sim/base/text/raft_text.hpp"
 #include "sim/base/violation.hpp"
 
 namespace snowflk::node {

@@ -134,7 +134,7 @@ class FaultModel : public Polymorphic {
   }
   /// The node that half of all faults target; by default the leader.
   [[nodiscard]] virtual NodeId fault_target(const World& world) const;
-  /// Whether random crashes may be placed at this effect (see sim/world/plan/crash_triggers.hpp).
+  /// Whether random crashes may be placed at this effect (see sim/engine/plan/crash_triggers.hpp).
   [[nodiscard]] virtual bool can_crash_at_effect(std::string_view /*effect*/) const { return true; }
   /// Chooses the I/O action at which a random `crash_at_io` fault crashes its node.
   virtual std::string choose_crash_trigger(World& world, const Fault& fault) const;
@@ -154,7 +154,7 @@ class Checking : public Polymorphic {
   virtual bool prepare_healing(scenario::RunState& /*run*/) const { return true; }
   /// Runs the convergence check after faults are healed, until `limit` at the latest.
   virtual bool converges(scenario::RunState& run, VirtualTime limit) const = 0;
-  /// The system's criteria for convergence, as used by sim/check/convergence.
+  /// The system's criteria for convergence, as used by sim/checkers/convergence.
   [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
   /// The operations that the HTML report highlights.
   [[nodiscard]] virtual std::vector<OperationId> highlighted_operations(

@@ -58,4 +58,4 @@ foreach(topic election replication reads leases sessions keys snapshot members s
 endforeach()
 snowflk_embed(snowflk_host_run bundled_scenarios ${folder} ${scenarios})
 snowflk_embed(snowflk_host_run viewer_page ${PROJECT_SOURCE_DIR}/tools/viewer/page.html)
-snowflk_embed(snowflk_host shipped_corpus ${PROJECT_SOURCE_DIR}/sim/hunt/shipped.corpus)
+snowflk_embed(snowflk_host shipped_corpus ${PROJECT_SOURCE_DIR}/sim/search/hunt/shipped.corpus)

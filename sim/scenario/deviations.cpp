@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {

@@ -9,8 +9,8 @@
 
 #include "sim/base/record.hpp"
 #include "sim/base/time/priorities.hpp"
+#include "sim/engine/plan/crash_triggers.hpp"
 #include "sim/scenario/syntax/json.hpp"
-#include "sim/world/plan/crash_triggers.hpp"
 
 namespace snowflk::sim::scenario {
 

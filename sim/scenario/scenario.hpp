@@ -15,7 +15,7 @@
 #include "sim/base/violation.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/step.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/recording/attempt.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 
 namespace snowflk::sim::search {

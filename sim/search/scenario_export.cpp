@@ -8,11 +8,11 @@
 #include <fmt/ranges.h>
 
 #include "sim/base/workers.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/scenario/file/write.hpp"
-#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/recording/attempt.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
 #include "sim/search/shrink/shrink_script.hpp"
-#include "sim/state/pack.hpp"
 
 namespace snowflk::sim::search {
 

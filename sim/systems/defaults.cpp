@@ -1,10 +1,10 @@
 // Default implementations of the virtual functions in sim/base/system.hpp. They are defined here
 // because they depend on layers that that header may not include.
 #include "sim/base/properties.hpp"
-#include "sim/check/convergence/rules.hpp"
-#include "sim/faults/common_faults.hpp"
-#include "sim/hunt/coverage_run.hpp"
+#include "sim/checkers/convergence/rules.hpp"
+#include "sim/engine/faults/common_faults.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/search/hunt/coverage_run.hpp"
 
 namespace snowflk::sim {
 

@@ -10,9 +10,9 @@
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
-#include "sim/check/clients/log_order.hpp"
-#include "sim/clients/command_workload.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/clients/log_order.hpp"
+#include "sim/checkers/history/linearizability.hpp"
+#include "sim/workload/commands/command_workload.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {

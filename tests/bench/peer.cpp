@@ -12,8 +12,8 @@
 #include <cstdlib>
 
 #include "sim/base/system.hpp"
-#include "sim/check/checks.hpp"
-#include "sim/world/world.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/engine/world/world.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {

@@ -10,10 +10,10 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "sim/check/checks.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/engine/world/script_controls.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/script/script_controls.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/peer.hpp"
 

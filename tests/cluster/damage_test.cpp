@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "core/bitcask/format/directory_ids.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/restoring.hpp"

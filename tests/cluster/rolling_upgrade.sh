@@ -70,8 +70,8 @@ all_merge() {
   done
 }
 
-# Prints keys with the same hash (sim/clients/colliding_keys.hpp), just enough to split a table. In
-# release 0.3, each further key would double the hash directory.
+# Prints keys with the same hash (sim/workload/commands/colliding_keys.hpp), just enough to split a
+# table. In release 0.3, each further key would double the hash directory.
 colliding_keys() {
   local number bit key parts=(kkkkkkkkkkkckkkk $'kkkkkkk\xebkkkskkkk')
   for ((number = 0; number < 3073; number++)); do

@@ -4,13 +4,13 @@
 #include <limits>
 
 #include "real/config/config.hpp"
-#include "sim/history/history_text.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/history/history_text.hpp"
+#include "sim/checkers/history/linearizability.hpp"
 #include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
+#include "sim/report/trace_file/trace_file.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/trace_file/trace_file.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace snowflk::fuzz {

@@ -8,7 +8,7 @@ function(snowflk_fault name)
     set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/mutants/${name}.mutant)
   endif()
   file(GLOB candidates ${PROJECT_SOURCE_DIR}/core/raft/*.cpp
-    ${PROJECT_SOURCE_DIR}/sim/world/world.cpp)
+    ${PROJECT_SOURCE_DIR}/sim/engine/world/world.cpp)
   set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted_${name}.cpp)
   add_custom_command(OUTPUT ${planted}
     COMMAND snowflk_plant copy ${PROJECT_SOURCE_DIR} ${mutant} ${planted}

@@ -3,10 +3,7 @@
 #include <map>
 #include <set>
 
-#include "sim/check/raft/leader_append_only.hpp"
-#include "sim/check/raft/leader_completeness.hpp"
-#include "sim/check/raft/log_matching.hpp"
-#include "sim/check/raft/state_machine_safety.hpp"
+#include "sim/checkers/raft/figure3.hpp"
 #include "snowflk/rapidcheck.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"

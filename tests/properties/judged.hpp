@@ -10,7 +10,7 @@
 
 #include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

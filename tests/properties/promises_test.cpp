@@ -1,10 +1,10 @@
 // Guarantees beyond Figure 3, over generated worlds: to clients, to peers, and convergence once the
 // faults stop.
-#include "sim/check/clients/committed_log.hpp"
-#include "sim/check/clients/log_order.hpp"
-#include "sim/check/clients/sessionless_run.hpp"
-#include "sim/check/raft/persistent_state.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/clients/committed_log.hpp"
+#include "sim/checkers/clients/log_order.hpp"
+#include "sim/checkers/clients/sessionless_run.hpp"
+#include "sim/checkers/history/linearizability.hpp"
+#include "sim/checkers/raft/persistent_state.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/systems/core_raft/figure2_rules.hpp"
 #include "sim/systems/full/check/state/state_digest.hpp"

@@ -13,7 +13,7 @@
 
 #include "sim/base/step_view.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/swarm/chosen/chosen_world.hpp"
+#include "sim/workload/swarm/chosen_world.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"
 #include "tests/properties/worlds.hpp"

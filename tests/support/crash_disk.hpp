@@ -18,9 +18,9 @@
 #include "core/base/hash.hpp"
 #include "core/base/prng.hpp"
 #include "core/bitcask/format/directory_ids.hpp"
-#include "core/bitcask/io/disk.hpp"
 #include "core/bitcask/io/layout.hpp"
 #include "core/bitcask/testing/memory_disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::testing {
 

@@ -1,8 +1,8 @@
 // Rolling upgrades of a user type in simulated clusters.
 #include "core/typed/typed_service.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 #include "tests/typed/till.hpp"
 

@@ -8,9 +8,9 @@
 #include <fmt/ranges.h>
 
 #include "core/base/nearest.hpp"
-#include "sim/check/outcomes.hpp"
+#include "sim/checkers/outcomes.hpp"
 #include "sim/host/base/parse.hpp"
-#include "sim/scenario/file/schema/key_tables.hpp"
+#include "sim/scenario/file/schema/schema.hpp"
 
 namespace snowflk::host::cli {
 namespace {

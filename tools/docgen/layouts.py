@@ -53,7 +53,7 @@ def layouts(program: Program) -> Iterator[str]:
     yield section("State of a type", "core/typed/versioned.hpp")
     yield section("Command of the node", "core/machine/node_command.hpp")
     yield section("Reply", "core/machine/reply.hpp")
-    yield section("Directory", "core/bitcask/io/disk.hpp")
+    yield section("Directory", "core/io/disk.hpp")
     yield section("Envelope", "core/bitcask/format/envelope.hpp")
     yield section("Metadata", "core/bitcask/format/meta.hpp")
     yield section("Ids", "core/bitcask/format/directory_ids.hpp")

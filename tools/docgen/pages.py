@@ -65,8 +65,8 @@ def scenario_keys(program: Program) -> Iterator[str]:
 
 `snowflk help scenario` prints these tables. [SCENARIOS.md](../test/SCENARIOS.md) shows their use.
 `snowflk help scenario KEY` prints one row or table. A fault whose `_every` is 0s is disabled.
-The events are those of the [node](../../core/node/api/events.hpp), of
-[Raft](../../core/raft/events.hpp) and of the [store](../../core/bitcask/io/events.hpp)."""
+The events are those of the [node](../../core/io/events.hpp), of
+[Raft](../../core/raft/events.hpp) and of the [store](../../core/io/storage_events.hpp)."""
     yield program.help("scenario", "--markdown")
 
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "sim/hunt/coverage_run.hpp"
+#include "sim/search/hunt/coverage_run.hpp"
 
 namespace {
 

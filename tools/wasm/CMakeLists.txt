@@ -20,7 +20,7 @@ snowflk_dep(fmt)
 snowflk_dep(json)
 add_subdirectory(${PROJECT_SOURCE_DIR}/sim sim)
 
-file(GLOB play_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/play/*.cpp)
+file(GLOB play_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/report/play/*.cpp)
 set(example ${PROJECT_SOURCE_DIR}/examples/my_raft.cpp)
 set_source_files_properties(${example} PROPERTIES COMPILE_DEFINITIONS main=main_of_example)
 add_executable(snowflk_wasm ${CMAKE_CURRENT_SOURCE_DIR}/exports.cpp ${play_sources} ${example})

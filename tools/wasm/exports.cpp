@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "core/base/assert.hpp"
-#include "sim/play/playground.hpp"
+#include "sim/report/play/playground.hpp"
 #include "snowflk/protocol.hpp"
 
 /// The main() of examples/my_raft.cpp.

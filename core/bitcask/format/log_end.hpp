@@ -22,7 +22,7 @@
 
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/segment.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

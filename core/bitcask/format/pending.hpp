@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "core/bitcask/format/batch.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

@@ -20,8 +20,8 @@
 #include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
-#include "core/bitcask/io/disk.hpp"
 #include "core/bitcask/io/layout.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

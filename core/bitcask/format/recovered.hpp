@@ -8,7 +8,7 @@
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/record.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

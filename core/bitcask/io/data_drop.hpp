@@ -9,7 +9,7 @@
 #include <span>
 
 #include "core/base/state.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/ring.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

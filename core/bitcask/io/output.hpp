@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "core/bitcask/io/disk.hpp"
-#include "core/bitcask/io/events.hpp"
+#include "core/io/disk.hpp"
+#include "core/io/storage_events.hpp"
 
 namespace snowflk::bitcask {
 

@@ -20,9 +20,9 @@
 #include "core/bitcask/format/entry_table.hpp"
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/recovered.hpp"
-#include "core/bitcask/io/disk.hpp"
 #include "core/bitcask/recovery/classify.hpp"
 #include "core/bitcask/recovery/scan.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

@@ -38,8 +38,6 @@
 #include "core/bitcask/format/record.hpp"
 #include "core/bitcask/format/recovered.hpp"
 #include "core/bitcask/format/store_options.hpp"
-#include "core/bitcask/io/disk.hpp"
-#include "core/bitcask/io/events.hpp"
 #include "core/bitcask/io/output.hpp"
 #include "core/bitcask/log/entry_cache.hpp"
 #include "core/bitcask/log/hard_state.hpp"
@@ -48,6 +46,8 @@
 #include "core/bitcask/log/writer.hpp"
 #include "core/bitcask/recovery/damaged_batch.hpp"
 #include "core/bitcask/recovery/recovery.hpp"
+#include "core/io/disk.hpp"
+#include "core/io/storage_events.hpp"
 
 namespace snowflk::bitcask {
 

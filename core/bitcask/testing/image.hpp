@@ -7,8 +7,8 @@
 
 #include "core/base/types.hpp"
 #include "core/bitcask/format/store_options.hpp"
-#include "core/bitcask/io/disk.hpp"
 #include "core/bitcask/testing/memory_disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

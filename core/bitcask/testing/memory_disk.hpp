@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 
 namespace snowflk::bitcask {
 

@@ -5,8 +5,8 @@
 
 #include "core/bitcask/store/read_retries.hpp"
 #include "core/bitcask/store/store.hpp"
+#include "core/io/phase.hpp"
 #include "core/machine/replica.hpp"
-#include "core/node/api/phase.hpp"
 #include "core/node/outbox/outbox.hpp"
 #include "core/raft/configuration.hpp"
 #include "core/raft/raft.hpp"

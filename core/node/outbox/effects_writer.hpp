@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 
 namespace snowflk::node {
 

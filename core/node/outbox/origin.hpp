@@ -3,7 +3,7 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 
 namespace snowflk::node {
 

@@ -7,6 +7,7 @@
 #include "core/base/state.hpp"
 #include "core/bitcask/io/output.hpp"
 #include "core/machine/error_codes.hpp"
+#include "core/node/api/options.hpp"
 #include "core/node/outbox/effects_writer.hpp"
 #include "core/node/outbox/origin.hpp"
 #include "core/node/outbox/peers.hpp"

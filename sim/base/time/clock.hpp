@@ -9,7 +9,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/state.hpp"
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {

@@ -4,7 +4,6 @@
 #include <cstring>
 
 #include "sim/base/user/node_failure.hpp"
-#include "sim/host/base/abortable_call.hpp"
 #include "sim/host/os/linux.hpp"
 
 namespace snowflk::host {

@@ -1,9 +1,13 @@
 // Parses lines, numbers and digests.
 #pragma once
 
+#include <wordexp.h>
+
 #include <charconv>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/hash.hpp"
 
@@ -37,6 +41,19 @@ inline std::optional<Digest> parse_digest(std::string_view text) {
   const auto low = parse_hex(text.substr(16));
   if (!high || !low) return std::nullopt;
   return Digest{.high = *high, .low = *low};
+}
+
+/// Splits a user's command into words, without running it.
+///
+/// Expands quotes, variables and patterns as the shell does. Returns no words unless `command` is a
+/// simple command, without operators, redirections or command substitutions.
+inline std::vector<std::string> split_shell_words(const std::string& command) {
+  wordexp_t expansion{};
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread changes the environment.
+  if (::wordexp(command.c_str(), &expansion, WRDE_NOCMD) != 0) return {};
+  std::vector<std::string> words(expansion.we_wordv, expansion.we_wordv + expansion.we_wordc);
+  ::wordfree(&expansion);
+  return words;
 }
 
 }  // namespace snowflk::host

@@ -10,7 +10,7 @@
 
 #include "core/base/hash.hpp"
 #include "sim/host/base/build_id.hpp"
-#include "sim/host/base/shell_words.hpp"
+#include "sim/host/base/parse.hpp"
 #include "sim/host/os/linux.hpp"
 #include "snowflk/protocol.hpp"
 

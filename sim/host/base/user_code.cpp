@@ -14,7 +14,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/typed/typed_service.hpp"
-#include "sim/base/user/user_hook.hpp"
+#include "sim/base/user/watchdog.hpp"
 #include "sim/base/workers.hpp"
 #include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/current_run.hpp"

@@ -14,7 +14,7 @@
 
 #include "core/base/types.hpp"
 #include "sim/host/campaign/campaign_lines.hpp"
-#include "sim/trace_file/trace_file.hpp"
+#include "sim/report/trace_file/trace_file.hpp"
 
 namespace snowflk::host {
 

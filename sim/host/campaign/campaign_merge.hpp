@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/base/exit_codes.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/campaign/campaign_lines.hpp"
 
@@ -119,5 +120,13 @@ std::optional<FileError> merge_results_from(const std::string& path, MergedResul
 std::optional<FileError> write_merged(const std::string& path, const MergedResults& merged);
 /// The lines of a merged file.
 std::string to_text(const MergedResults& merged);
+
+std::string html_report(const MergedResults& merged);
+
+std::string summary_of(const MergedResults& merged);
+/// 42 if a seed failed or a campaign tested nothing, else 8 if seeds were not run, else 0.
+Exit exit_code_for(const MergedResults& merged);
+/// Prints the warnings and the summary, and returns the exit code.
+Exit print_summary(const MergedResults& merged);
 
 }  // namespace snowflk::host

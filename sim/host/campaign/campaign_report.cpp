@@ -1,10 +1,10 @@
-#include "sim/host/campaign/campaign_report.hpp"
-
+// Merged results as an HTML report that needs no other file, no network and no server.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/base/text/printable.hpp"
 #include "sim/host/base/html.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/search/progress.hpp"
 

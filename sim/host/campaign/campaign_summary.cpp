@@ -1,10 +1,12 @@
-#include "sim/host/campaign/campaign_summary.hpp"
-
+// The output of `campaign merge`: each kind of failure, each campaign's missing or incomplete
+// shards, and a final line with the totals.
 #include <algorithm>
 #include <set>
 
 #include <fmt/format.h>
+
 #include "sim/host/base/command_log.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
 
 namespace snowflk::host {
 namespace {

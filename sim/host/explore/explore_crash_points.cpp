@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/explore/strategies.hpp"
+#include "sim/host/explore/explore_runs.hpp"
 #include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/search/recording/attempt.hpp"
 

@@ -20,7 +20,6 @@
 #include "sim/host/search/driver.hpp"
 #include "sim/search/exhaustive/replay.hpp"
 #include "sim/search/exhaustive/saved.hpp"
-#include "sim/search/exhaustive/script.hpp"
 
 namespace snowflk::host {
 namespace {

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/explore/strategies.hpp"
+#include "sim/host/explore/explore_runs.hpp"
 #include "sim/host/search/progress.hpp"
 
 namespace snowflk::host {

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/explore/strategies.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
+#include "sim/host/explore/explore_runs.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::host {
 namespace {

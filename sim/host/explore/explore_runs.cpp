@@ -9,6 +9,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/workers.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
@@ -18,9 +19,8 @@
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/driver.hpp"
 #include "sim/host/search/time_scale.hpp"
-#include "sim/scenario/syntax/plain_json.hpp"
+#include "sim/scenario/syntax/json.hpp"
 #include "sim/search/recording/attempt.hpp"
-#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

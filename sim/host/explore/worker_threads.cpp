@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
-#include "sim/host/base/abortable_call.hpp"
+#include "sim/host/base/crash_guard.hpp"
 
 namespace snowflk::host {
 

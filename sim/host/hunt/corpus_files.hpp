@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "sim/host/base/files.hpp"
-#include "sim/hunt/recipe.hpp"
+#include "sim/search/hunt/recipe.hpp"
 
 namespace snowflk::host {
 
 using Corpus = std::vector<sim::hunt::Recipe>;
 
-/// The text of sim/hunt/shipped.corpus.
+/// The text of sim/search/hunt/shipped.corpus.
 std::string_view shipped_corpus();
 
 std::string corpus_text(const Corpus& corpus);

@@ -1,11 +1,11 @@
-#include "sim/host/hunt/hunt_report.hpp"
-
+// Writes a hunt's failure files and prints its summary.
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/hunt/hunt_run.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/shrink/interactive_search_context.hpp"

@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/hunt/minimize_corpus.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
-#include "sim/state/pack.hpp"
+#include "sim/search/hunt/hunt.hpp"
 
 namespace snowflk::host {
 

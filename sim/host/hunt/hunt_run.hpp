@@ -1,9 +1,11 @@
 // Runs a hunt (coverage-guided search) or a corpus minimization on the search driver.
 #pragma once
 
+#include <string>
+
 #include "sim/host/hunt/corpus_files.hpp"
 #include "sim/host/search/driver.hpp"
-#include "sim/hunt/hunt.hpp"
+#include "sim/search/hunt/hunt.hpp"
 
 namespace snowflk::host {
 
@@ -20,5 +22,10 @@ Exit write_minimized_corpus(const std::string& file, const sim::hunt::HuntTarget
                             const Corpus& worlds, u32 jobs);
 
 Exit exit_code_for_violation(const sim::Violation& violation);
+
+/// Returns the exit code of the hunt.
+Exit report_hunt(const Target& target, const sim::hunt::HuntTarget& hunt_target,
+                 SearchDriver& driver, const sim::hunt::HuntStatistics& hunt_stats,
+                 bool should_shrink);
 
 }  // namespace snowflk::host

@@ -10,7 +10,7 @@
 #include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
-#include "sim/host/base/shell_words.hpp"
+#include "sim/host/base/parse.hpp"
 #include "sim/host/maelstrom/step_protocol.hpp"
 #include "sim/host/os/linux.hpp"
 #include "sim/host/run/run_report.hpp"

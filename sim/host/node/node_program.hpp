@@ -9,6 +9,7 @@
 #include "sim/host/node/json_line.hpp"
 #include "sim/host/node/line_process.hpp"
 #include "sim/host/node/with_program.hpp"
+#include "snowflk/protocol.hpp"
 #include "snowflk/store_node.hpp"
 
 namespace snowflk::host::program {
@@ -80,5 +81,16 @@ class ProgramNode {
   std::shared_ptr<NodeProcess> process_;
   u32 node_number_ = 1;
 };
+
+/// Parses the fault model ("survives") in the greeting, the first line that a --node program
+/// prints.
+///
+/// Throws NodeProtocolError if `fault_model` is invalid.
+stores::Survives parse_fault_model(const Json& fault_model);
+
+std::unique_ptr<AnyServer> start_raft(protocol::Host& host, const protocol::Stored& stored);
+
+/// Throws NodeProtocolError if `greeting` is invalid.
+AnyStore parse_store_greeting(const Json& greeting);
 
 }  // namespace snowflk::host::program

@@ -1,11 +1,11 @@
+// Adapts a Raft implementation in an external program (`--node`) to AnyServer.
+//
 // Encodes each AnyServer callback as a JSON line, and turns the reply into protocol::Host calls.
-#include "sim/host/node/raft_program.hpp"
-
 #include <charconv>
+#include <map>
 
 #include <fmt/format.h>
 
-#include <map>
 #include "core/kv/command.hpp"
 #include "sim/base/text/exact_json.hpp"
 #include "sim/host/node/node_program.hpp"

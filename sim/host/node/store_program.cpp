@@ -1,13 +1,12 @@
+// Adapts a store in an external program (`--node`) to AnyStore.
+//
 // Encodes each AnyStoreNode callback as a JSON line, and turns the reply into stores::Host calls.
-#include "sim/host/node/store_program.hpp"
-
 #include <functional>
 
 #include <fmt/format.h>
 
 #include "sim/base/options.hpp"
 #include "sim/base/text/exact_json.hpp"
-#include "sim/host/node/fault_model.hpp"
 #include "sim/host/node/node_program.hpp"
 
 namespace snowflk::host::program {

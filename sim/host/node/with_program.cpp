@@ -11,8 +11,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/node/node_program.hpp"
-#include "sim/host/node/raft_program.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::host {
 namespace program {

@@ -6,7 +6,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/host/run/run_files.hpp"
-#include "sim/page/event_text.hpp"
+#include "sim/report/page/event_text.hpp"
 
 namespace snowflk::host {
 namespace {

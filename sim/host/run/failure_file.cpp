@@ -11,12 +11,12 @@
 #include <fmt/format.h>
 
 #include "sim/base/workers.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/scenario/run/twice.hpp"
-#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "sim/host/run/run_report.hpp"
-#include "sim/page/step_details.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/page/event_text.hpp"
+#include "sim/report/story/phrases.hpp"
 
 namespace snowflk::host {
 namespace {

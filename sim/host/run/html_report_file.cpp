@@ -2,9 +2,9 @@
 #include <optional>
 
 #include "core/trace/json.hpp"
-#include "sim/host/base/viewer_page.hpp"
+#include "sim/host/base/html.hpp"
 #include "sim/host/run/run_files.hpp"
-#include "sim/page/report_collector.hpp"
+#include "sim/report/page/report_collector.hpp"
 
 namespace snowflk::host {
 namespace {

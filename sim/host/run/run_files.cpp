@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "sim/history/history_text.hpp"
+#include "sim/checkers/history/history_text.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/run_seed.hpp"
-#include "sim/trace_file/tla.hpp"
-#include "sim/trace_file/trace_file.hpp"
+#include "sim/report/trace_file/tla.hpp"
+#include "sim/report/trace_file/trace_file.hpp"
 
 namespace snowflk::host {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/chain/chain_file.hpp"
 #include "sim/host/run/run_report.hpp"
+#include "sim/report/chain/chain_file.hpp"
 #include "sim/scenario/run/run.hpp"
 
 namespace snowflk::host {

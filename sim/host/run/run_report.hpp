@@ -7,13 +7,13 @@
 #include <string_view>
 
 #include "core/trace/json.hpp"
-#include "sim/check/outcomes.hpp"
+#include "sim/checkers/outcomes.hpp"
 #include "sim/host/base/exit_codes.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/host/run/verdict.hpp"
+#include "sim/report/trace_file/trace_file.hpp"
 #include "sim/scenario/coverage/ledger.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::host {
 

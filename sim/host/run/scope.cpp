@@ -7,7 +7,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/write.hpp"
-#include "sim/scenario/syntax/plain_json.hpp"
+#include "sim/scenario/syntax/json.hpp"
 
 namespace snowflk::host {
 namespace {

@@ -7,13 +7,13 @@
 #include <fmt/format.h>
 
 #include "sim/base/user/node_failure.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/search/progress.hpp"
 #include "sim/scenario/run/twice.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
-#include "sim/state/pack.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::host {
 

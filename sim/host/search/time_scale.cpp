@@ -1,10 +1,10 @@
 #include "sim/host/search/time_scale.hpp"
 
 #include "core/base/quantity.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/scope.hpp"
-#include "sim/state/pack.hpp"
 
 namespace snowflk::host {
 

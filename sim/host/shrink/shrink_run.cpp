@@ -4,16 +4,15 @@
 
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/run/failure_file.hpp"
-#include "sim/host/shrink/explained_report.hpp"
+#include "sim/host/shrink/explanation.hpp"
 #include "sim/search/explain.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/scenario_export.hpp"
-#include "sim/search/shrink/fault_script.hpp"
+#include "sim/search/shrink/passes.hpp"
 #include "sim/search/shrink/shrink.hpp"
 #include "sim/search/shrink/shrink_script.hpp"
 #include "sim/search/shrink/simpler_options.hpp"
 #include "sim/search/shrink/smaller_world.hpp"
-#include "sim/search/shrink/unscript.hpp"
 
 namespace snowflk::host {
 namespace {

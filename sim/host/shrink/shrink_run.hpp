@@ -5,7 +5,7 @@
 #include <expected>
 #include <string>
 
-#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "sim/host/shrink/shrunk_file.hpp"
 
 namespace snowflk::host {

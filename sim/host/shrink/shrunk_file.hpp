@@ -7,7 +7,7 @@
 #include <string>
 
 #include "sim/host/base/files.hpp"
-#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "sim/search/recording/attempt.hpp"
 
 namespace snowflk::host {

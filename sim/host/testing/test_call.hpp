@@ -5,7 +5,7 @@
 #include <functional>
 #include <optional>
 
-#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "snowflk/testing.hpp"
 
 namespace snowflk::host {

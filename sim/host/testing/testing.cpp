@@ -14,11 +14,10 @@
 #include "sim/host/search/driver.hpp"
 #include "sim/host/search/time_scale.hpp"
 #include "sim/host/testing/child_call.hpp"
-#include "sim/host/testing/frameworks.hpp"
 #include "sim/host/testing/test_call.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/swarm/chosen/chosen_world.hpp"
+#include "sim/workload/swarm/chosen_world.hpp"
 #include "snowflk/testing.hpp"
 
 namespace snowflk::host {

@@ -1,3 +1,4 @@
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -17,9 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include <fcntl.h>
 #include "core/base/assert.hpp"
-#include "sim/base/user/step_progress.hpp"
+#include "sim/base/user/watchdog.hpp"
 #include "sim/base/workers.hpp"
 #include "sim/host/os/linux.hpp"
 #include "snowflk/frameworks/hooks.hpp"

@@ -8,7 +8,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "core/node/api/events.hpp"
+#include "core/io/events.hpp"
 #include "sim/base/modes.hpp"
 #include "sim/base/random.hpp"
 #include "sim/scenario/file/migrate.hpp"

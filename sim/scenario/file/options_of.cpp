@@ -3,13 +3,14 @@
 #include <type_traits>
 
 #include "core/base/assert.hpp"
+#include "core/node/api/options.hpp"
 #include "sim/base/system.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
-#include "sim/swarm/scoped.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "sim/scenario/syntax/values.hpp"
+#include "sim/workload/swarm/fit.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -6,7 +6,6 @@
 #include "core/base/quantity.hpp"
 #include "sim/base/properties.hpp"
 #include "sim/base/text/printable.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 

@@ -10,9 +10,9 @@
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
-#include "sim/scenario/file/step_values.hpp"
+#include "sim/scenario/file/steps.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -7,9 +7,10 @@
 #include <map>
 #include <string>
 #include <vector>
+
 #include "core/base/describe.hpp"
 #include "sim/base/history.hpp"
-#include "sim/check/checks.hpp"
+#include "sim/checkers/checks.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -8,8 +8,8 @@
 #include <fmt/ranges.h>
 
 #include "core/base/assert.hpp"
-#include "sim/scenario/node_refs.hpp"
 #include "sim/scenario/run/expected_value.hpp"
+#include "sim/scenario/step.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "snowflk/any_machine.hpp"
 

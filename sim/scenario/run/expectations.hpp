@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/world/world.hpp"
 #include "sim/scenario/run/tally.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim::scenario {
 

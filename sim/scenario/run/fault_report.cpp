@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/syntax/quantity.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "sim/base/system.hpp"
+#include "sim/engine/world/state.hpp"
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/world/state.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {

@@ -10,12 +10,12 @@
 #include "sim/base/cloned.hpp"
 #include "sim/base/user/user_call.hpp"
 #include "sim/base/violation.hpp"
-#include "sim/check/checks.hpp"
-#include "sim/clients/answer_counts.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/scenario/run/evidence.hpp"
 #include "sim/scenario/run/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world/world.hpp"
+#include "sim/workload/commands/answer_counts.hpp"
 
 namespace snowflk::sim::scenario {
 

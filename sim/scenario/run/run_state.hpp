@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/checks.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/engine/world/script_controls.hpp"
 #include "sim/scenario/run/expectations.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/world/script/script_controls.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -61,4 +61,8 @@ ParseError error_at_key(const Value& file, std::string_view key, std::string tex
 /// Parses untrusted input. Returns the root value or the first error.
 std::expected<Value, ParseError> parse_json(std::string_view text);
 
+/// Replaces comments and trailing commas with spaces, preserving lines and columns. Rejects input
+/// that is not UTF-8, naming its likely encoding.
+std::expected<std::string, ParseError> to_strict_json(std::string_view file);
+
 }  // namespace snowflk::sim::scenario

@@ -1,14 +1,17 @@
 #include "sim/scenario/syntax/values.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <numeric>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "core/base/assert.hpp"
+#include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
 #include "sim/base/text/json_bytes.hpp"
-#include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 
 namespace snowflk::sim::scenario {
@@ -93,6 +96,98 @@ std::string json_of(const Value& value) {
     case ValueKind::object: return fmt::format("{{{}}}", fmt::join(items, ", "));
   }
   return "null";
+}
+
+namespace {
+
+constexpr Duration kScenarioDurationMax = seconds(3600) * 10'000;
+
+std::optional<u64> parse_digits(std::string_view text) {
+  u64 value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  return value;
+}
+
+std::optional<Ratio> reduced_ratio(u64 numerator, u64 denominator) {
+  if (denominator == 0 || numerator > denominator) return std::nullopt;
+  const u64 divisor = std::gcd(numerator, denominator);
+  return Ratio{.numerator = numerator / divisor, .denominator = denominator / divisor};
+}
+
+}  // namespace
+
+std::optional<Duration> parse_duration(std::string_view text) {
+  return snowflk::parse_duration(text, kScenarioDurationMax);
+}
+
+std::optional<Ratio> parse_ratio(std::string_view text) {
+  if (const auto slash = text.find('/'); slash != std::string_view::npos) {
+    const auto numerator = parse_digits(text.substr(0, slash));
+    const auto denominator = parse_digits(text.substr(slash + 1));
+    if (!numerator || !denominator) return std::nullopt;
+    return reduced_ratio(*numerator, *denominator);
+  }
+  const bool percent = text.ends_with('%');
+  if (percent) text.remove_suffix(1);
+  const auto decimal = parse_decimal(text);
+  if (!decimal) return std::nullopt;
+  const u64 scale = percent ? 100 : 1;
+  if (decimal->denominator > UINT64_MAX / scale) return std::nullopt;
+  return reduced_ratio(decimal->numerator, decimal->denominator * scale);
+}
+
+namespace {
+
+constexpr i64 kPaddedBytesMax = 256L << 20;  // total size of a file's padded strings
+
+// The recursion is at most as deep as the file is nested: kDepthMax.
+std::optional<ParseError> expand_padded_recursively(Value& value, i64& bytes_left) {
+  const Value* const size = value.find("padded_to");
+  const Value* const start = value.find("text");
+  if (size == nullptr || start == nullptr || value.items.size() != 2) {
+    for (Value& item : value.items) {
+      if (auto failure = expand_padded_recursively(item, bytes_left)) return failure;
+    }
+    return std::nullopt;
+  }
+  if (start->kind != ValueKind::text || size->kind != ValueKind::integer ||
+      size->integer < std::ssize(start->text) || std::cmp_greater(size->integer, kFileBytesMax)) {
+    return ParseError{
+        value.line,
+        {},
+        R"("text" must be a string, and "padded_to" a size from its length to 4 MiB)"};
+  }
+  bytes_left -= size->integer;
+  if (bytes_left < 0) {
+    return ParseError{value.line,
+                      {},
+                      fmt::format("the strings expanded by \"padded_to\" total more than {} bytes",
+                                  kPaddedBytesMax)};
+  }
+  Value expanded = *start;
+  expanded.text.resize(static_cast<std::size_t>(size->integer), '.');
+  value = std::move(expanded);
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<ParseError> expand_padded_strings(Value& file) {
+  i64 bytes_left = kPaddedBytesMax;
+  return expand_padded_recursively(file, bytes_left);
+}
+
+void append_padded_json(std::string_view word, std::string& out) {
+  constexpr std::size_t kPaddingDotsMin = 32;
+  const std::string_view start = word.substr(0, word.find_last_not_of('.') + 1);
+  if (word.size() - start.size() < kPaddingDotsMin || !is_utf8(start)) {
+    append_bytes_as_json(word, out);
+    return;
+  }
+  out += R"({"text": )";
+  append_bytes_as_json(start, out);
+  out += fmt::format(R"(, "padded_to": {}}})", word.size());
 }
 
 }  // namespace snowflk::sim::scenario

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "core/base/prng.hpp"
+#include "core/base/types.hpp"
 #include "sim/scenario/syntax/json.hpp"
 
 namespace snowflk::sim::scenario {
@@ -65,5 +67,20 @@ std::vector<Bytes> byte_views(const std::vector<std::string>& words);
 std::string json_text(std::string_view text);
 std::string json_string_array(const std::vector<std::string>& texts);
 std::string json_of(const Value& value);
+
+// Parses a scenario's durations and probabilities without rounding.
+
+/// Parses a duration such as "500ms". Returns nullopt if it is malformed or above 10,000 hours.
+std::optional<Duration> parse_duration(std::string_view text);
+
+/// Parses "1/400", "0.25" or "25%". Returns nullopt if the ratio is malformed or above 1.
+std::optional<Ratio> parse_ratio(std::string_view text);
+
+// Shorthand for long strings in a scenario: {"text": "a", "padded_to": 4} means "a...".
+
+/// Expands each shorthand in `file` to its string. Returns the first error.
+std::optional<ParseError> expand_padded_strings(Value& file);
+/// Appends `word` as JSON, in the short form if it ends in many dots.
+void append_padded_json(std::string_view word, std::string& out);
 
 }  // namespace snowflk::sim::scenario

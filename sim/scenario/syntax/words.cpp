@@ -4,7 +4,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/node/api/events.hpp"
+#include "core/io/events.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

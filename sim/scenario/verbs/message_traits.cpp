@@ -1,11 +1,11 @@
-#include "sim/scenario/verbs/message_traits.hpp"
-
+// Message filters beyond type and link: term, last entry, presence of entries, and success.
 #include <variant>
 
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
 #include "sim/base/frame_inspection.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -129,4 +129,14 @@ std::span<const VerbSpec> directory_verb_specs();
 std::span<const VerbSpec> membership_verb_specs();
 std::span<const VerbSpec> disk_page_verb_specs();
 
+/// Whether the message in `frame` passes all filters in `filter`. A filter on a field that the
+/// message lacks never matches.
+bool matches_message_filters(Bytes frame, const MessageArgs& filter);
+
+/// Returns an error if the step filters on a field that its message type lacks.
+std::optional<ParseError> validate_message_filters(const StepParseContext& parse_context);
+
+/// Describes the filters, such as " of term 3 with entries"; empty if there are none.
+std::string describe_message_filters(const MessageArgs& filter);
+
 }  // namespace snowflk::sim::scenario

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/network/cuts.hpp"
+#include "sim/engine/network/cuts.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 

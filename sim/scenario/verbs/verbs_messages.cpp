@@ -8,7 +8,6 @@
 #include "core/kv/service.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
-#include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 
 namespace snowflk::sim::scenario {

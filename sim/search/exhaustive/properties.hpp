@@ -13,7 +13,7 @@
 namespace snowflk::sim::exhaustive {
 
 struct PropertyViolation {
-  const char* property = "";  // same names as the checkers in sim/check
+  const char* property = "";  // same names as the checkers in sim/checkers
   std::string sentence;
 };
 

@@ -2,6 +2,7 @@
 // reduction; the replay keeps node ids fixed.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -29,5 +30,9 @@ struct Replay {
 std::optional<Replay> replay(const Bounds& bounds, const Counterexample& counterexample);
 /// Describes one step of the counterexample, such as "n1 sends heartbeats".
 std::string describe_step(const ReplayStep& step);
+
+/// Returns the scenario file's text, or an error message if no script can express the
+/// counterexample.
+std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const Replay& replay);
 
 }  // namespace snowflk::sim::exhaustive

@@ -1,17 +1,18 @@
+// Converts a counterexample to a scenario script (docs/test/SCENARIOS.md), so that `sim run` can
+// reproduce it on full nodes with simulated disks and a simulated network.
+//
 // Translates each model action into script steps.
 //
 // The simulator's network still carries messages that the model pruned because no node would react
 // to them. The script drops such a message when it is queued ahead of one that must be delivered.
-#include "sim/search/exhaustive/script.hpp"
-
 #include <algorithm>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "core/raft/events.hpp"
-
 #include "sim/scenario/file/migrate.hpp"
+#include "sim/search/exhaustive/replay.hpp"
 
 namespace snowflk::sim::exhaustive {
 namespace {

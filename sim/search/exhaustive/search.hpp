@@ -13,8 +13,7 @@
 #include <vector>
 
 #include "sim/search/exhaustive/action.hpp"
-#include "sim/search/exhaustive/fingerprints.hpp"
-#include "sim/search/exhaustive/frontier.hpp"
+#include "sim/search/exhaustive/storage.hpp"
 
 namespace snowflk::sim::exhaustive {
 

@@ -13,6 +13,7 @@
 
 #include "sim/base/workers.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/scenario/run/run_state.hpp"
 #include "sim/search/recording/recorder.hpp"
 
 namespace snowflk::sim::search {
@@ -114,5 +115,12 @@ AttemptResult run_candidate(const scenario::Scenario& scenario, u64 seed);
 /// Reproduces the failure that a search starts from. If the run passes, sets
 /// `context.checks_determinism` and retries, in case the failure is nondeterminism.
 Failure first_failure(const scenario::Scenario& scenario, u64 seed, SearchContext& context);
+
+/// Safely runs, in this process, a scenario that may fail an assertion or crash.
+///
+/// Runs the scenario in a child process first. If the child dies, the run in this process stops
+/// just before the fatal input. `recorder`, which may be null, still sees that input.
+scenario::RunStateBase run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
+                                   scenario::Watcher* recorder, SearchContext& context);
 
 }  // namespace snowflk::sim::search

@@ -1,13 +1,14 @@
-#include "sim/search/shrink/causal_slice.hpp"
-
+// A shrinker pass that finds many needless steps with one run, by following causes back from the
+// failure. Delta debugging needs a run for each of them, because they lie between needed steps.
 #include <map>
 #include <ranges>
 #include <set>
 
 #include "sim/base/user/user_frame.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
-#include "sim/state/pack.hpp"
+#include "sim/search/shrink/passes.hpp"
 
 namespace snowflk::sim::search {
 namespace {

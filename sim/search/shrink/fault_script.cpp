@@ -1,10 +1,15 @@
-#include "sim/search/shrink/fault_script.hpp"
-
+// Records a run as a *fault script*: only its requests and faults, each at its original time. The
+// simulator schedules messages, timers and disks.
+//
+// A full schedule (recorder.hpp) needs a step for each heartbeat that keeps a timeout from firing,
+// and removing one step changes the ids in all later messages. A fault script starts a hundred
+// times shorter, but is not exact, so it may not reproduce the failure.
 #include <algorithm>
 
-#include "sim/search/recording/guarded_run.hpp"
+#include "sim/search/recording/attempt.hpp"
 #include "sim/search/recording/step_helpers.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
+#include "sim/search/shrink/passes.hpp"
 
 namespace snowflk::sim::search {
 namespace {

@@ -1,7 +1,11 @@
-#include "sim/search/shrink/random_edits.hpp"
-
+// Shrinks a schedule by a random walk, accepting any edit that reproduces the failure without
+// making the schedule longer.
+//
+// Messages of a user's store contain ids and counters, so a recorded delivery rarely matches once
+// an earlier step is removed. The edits substitute coarser steps that select no specific message.
 #include "sim/search/recording/step_helpers.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
+#include "sim/search/shrink/passes.hpp"
 
 namespace snowflk::sim::search {
 namespace {

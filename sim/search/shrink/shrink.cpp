@@ -4,10 +4,7 @@
 
 #include "sim/search/recording/step_helpers.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
-#include "sim/search/shrink/causal_slice.hpp"
-#include "sim/search/shrink/fault_script.hpp"
-#include "sim/search/shrink/random_edits.hpp"
-#include "sim/search/shrink/unscript.hpp"
+#include "sim/search/shrink/passes.hpp"
 
 namespace snowflk::sim::search {
 

@@ -1,10 +1,13 @@
-#include "sim/search/shrink/unscript.hpp"
-
+// Shrinker passes that replace scripted events with the simulator's automatic scheduling.
+//
+// A recording scripts every message, timer, read and disk operation, and each step depends on those
+// before it. Few of them can be removed until their order is left to the simulator.
 #include <algorithm>
 #include <utility>
 
 #include "sim/search/recording/step_helpers.hpp"
 #include "sim/search/rewrite/rewrites.hpp"
+#include "sim/search/shrink/passes.hpp"
 
 namespace snowflk::sim::search {
 namespace {

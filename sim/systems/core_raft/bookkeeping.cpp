@@ -4,8 +4,7 @@
 
 #include "core/node/membership/versions.hpp"
 #include "sim/base/frame_inspection.hpp"
-#include "sim/systems/core_raft/step_sampling.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -2,14 +2,11 @@
 // groups so that the full node's checkers can run in between.
 #pragma once
 
-#include "sim/check/raft/refinement.hpp"
-#include "sim/systems/core_raft/campaigns_on_timeout.hpp"
-#include "sim/systems/core_raft/contradictions.hpp"
+#include "sim/checkers/raft/refinement.hpp"
 #include "sim/systems/core_raft/efficiency_rules.hpp"
+#include "sim/systems/core_raft/election_rules.hpp"
 #include "sim/systems/core_raft/figure2_rules.hpp"
-#include "sim/systems/core_raft/fresh_read_ids.hpp"
-#include "sim/systems/core_raft/leader_stickiness.hpp"
-#include "sim/systems/core_raft/no_early_election.hpp"
+#include "sim/systems/core_raft/message_rules.hpp"
 #include "sim/systems/raft/raft_checks.hpp"
 
 namespace snowflk::sim {

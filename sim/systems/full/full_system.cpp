@@ -3,20 +3,19 @@
 
 #include "core/node/membership/versions.hpp"
 #include "sim/base/property_spec.hpp"
-#include "sim/clients/command_workload.hpp"
-#include "sim/faults/common_faults.hpp"
-#include "sim/swarm/table.hpp"
+#include "sim/engine/faults/common_faults.hpp"
 #include "sim/systems/full/check/full_checks.hpp"
 #include "sim/systems/full/converge/converge.hpp"
-#include "sim/systems/full/converge/full_rules.hpp"
 #include "sim/systems/full/converge/operator_duties.hpp"
 #include "sim/systems/full/faults/full_faults.hpp"
 #include "sim/systems/full/faults/replacement.hpp"
 #include "sim/systems/full/node/coverage.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/systems/full/node/starting_log.hpp"
+#include "sim/systems/full/node/store_files.hpp"
 #include "sim/systems/full/probes/connection_order.hpp"
 #include "sim/systems/full/verbs/compaction.hpp"
+#include "sim/workload/commands/command_workload.hpp"
+#include "sim/workload/swarm/table.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

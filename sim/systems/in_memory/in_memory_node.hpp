@@ -6,10 +6,10 @@
 #include <array>
 #include <functional>
 
-#include "sim/state/walk.hpp"
+#include "sim/engine/nodes/sim_node.hpp"
+#include "sim/engine/state/walk.hpp"
 #include "sim/systems/in_memory/registers.hpp"
 #include "sim/systems/raft/node_options.hpp"
-#include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim {
 

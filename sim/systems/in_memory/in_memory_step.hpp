@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/node/api/options.hpp"
 #include "core/node/outbox/effects_writer.hpp"
 #include "sim/systems/in_memory/stable_storage.hpp"
 

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/kv/service.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/raft/node_options.hpp"
-#include "sim/world/world.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {

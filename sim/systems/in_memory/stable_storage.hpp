@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/ring.hpp"
-#include "core/node/api/boundary.hpp"
+#include "core/io/boundary.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/record.hpp"

@@ -1,6 +1,6 @@
 #include "sim/systems/maelstrom/maelstrom_worlds.hpp"
 
-#include "sim/base/log_uniform.hpp"
+#include "sim/base/random.hpp"
 #include "sim/base/system.hpp"
 #include "sim/systems/user/fault_model.hpp"
 

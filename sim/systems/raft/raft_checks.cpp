@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "sim/check/clients/client_history.hpp"
-#include "sim/check/clients/log_order.hpp"
-#include "sim/world/world.hpp"
+#include "sim/checkers/clients/client_history.hpp"
+#include "sim/checkers/clients/log_order.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

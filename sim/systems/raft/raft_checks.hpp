@@ -1,16 +1,12 @@
 // The checkers that apply to any Raft implementation: the safety properties in Figure 3 of the
 // paper, and linearizability of the client history. They rely only on a node's events and log, so
-// they also work on user-supplied Rafts. Liveness is checked separately (await_quiescence.hpp).
+// they also work on user-supplied Rafts. Liveness is checked separately (liveness.hpp).
 #pragma once
 
-#include "sim/check/checks.hpp"
-#include "sim/check/clients/sessionless_run.hpp"
-#include "sim/check/raft/election_safety.hpp"
-#include "sim/check/raft/leader_append_only.hpp"
-#include "sim/check/raft/leader_completeness.hpp"
-#include "sim/check/raft/log_matching.hpp"
-#include "sim/check/raft/persistent_state.hpp"
-#include "sim/check/raft/state_machine_safety.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/checkers/clients/sessionless_run.hpp"
+#include "sim/checkers/raft/figure3.hpp"
+#include "sim/checkers/raft/persistent_state.hpp"
 
 namespace snowflk::sim {
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/base/options.hpp"
+#include "sim/engine/world/world.hpp"
 #include "snowflk/store_node.hpp"
 
 namespace snowflk::sim {
@@ -40,5 +41,14 @@ std::optional<std::string> invalid(const stores::Survives& fault_model);
 
 /// Disables the faults in the randomly generated `options` that the fault model excludes.
 void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& options);
+
+// Keeps random crashes within the user's declared fault model.
+
+/// A bitmask (bit id - 1) of the nodes that have crashed and are still down or recovering.
+u32 down_node_mask(const World& world);
+/// Whether crashing `node` now stays within the fault model's limit of down nodes.
+bool may_crash(const World& world, NodeId node);
+/// Randomly picks the nodes that stay down permanently, within the fault model's limits.
+std::vector<FaultyNode> draw_permanent_crashes(World& world);
 
 }  // namespace snowflk::sim

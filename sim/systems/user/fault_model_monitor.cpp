@@ -2,7 +2,7 @@
 
 #include <bit>
 
-#include "sim/systems/user/allowed_faults.hpp"
+#include "sim/systems/user/fault_model.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include "core/trace/text.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
-#include "sim/base/user/user_hook.hpp"
+#include "sim/base/user/watchdog.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk::sim {

@@ -3,11 +3,10 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/printable.hpp"
-#include "sim/base/user/step_progress.hpp"
 #include "sim/base/user/user_frame.hpp"
-#include "sim/base/user/user_hook.hpp"
+#include "sim/base/user/watchdog.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/user/fault_model.hpp"
-#include "sim/world/world.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk::sim {

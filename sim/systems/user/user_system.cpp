@@ -5,10 +5,9 @@
 #include <fmt/format.h>
 
 #include "sim/base/user/user_frame.hpp"
-#include "sim/systems/user/allowed_faults.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user/time_scale.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

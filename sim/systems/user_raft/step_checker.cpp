@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/user_raft/user_raft_node.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

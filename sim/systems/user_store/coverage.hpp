@@ -1,7 +1,7 @@
 // Coverage signal of a user-supplied store for the coverage-guided hunt.
 #pragma once
 
-#include "sim/hunt/coverage_run.hpp"
+#include "sim/search/hunt/coverage_run.hpp"
 
 namespace snowflk::sim::hunt {
 

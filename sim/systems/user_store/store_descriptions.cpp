@@ -4,7 +4,7 @@
 #include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/story/phrases.hpp"
 #include "sim/systems/user_store/store_node.hpp"
 
 namespace snowflk::sim {

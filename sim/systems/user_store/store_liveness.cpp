@@ -1,11 +1,12 @@
-#include "sim/systems/user_store/store_liveness.hpp"
-
+// Liveness check: once the faults are healed, a user's store must serve a read and then a write of
+// each key (up to eight keys).
 #include <set>
 
 #include <fmt/format.h>
 
 #include "sim/systems/user/user_system.hpp"
 #include "sim/systems/user_store/store_node.hpp"
+#include "sim/systems/user_store/store_rules.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -1,9 +1,9 @@
 // A node that runs a user's store.
 #pragma once
 
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/user/user_node.hpp"
 #include "sim/systems/user_store/store_observed_state.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -1,7 +1,7 @@
 #include "sim/systems/user_store/store_observed_state.hpp"
 
 #include "core/kv/command.hpp"
-#include "sim/clients/not_done.hpp"
+#include "sim/engine/clients/workload.hpp"
 
 namespace snowflk::sim {
 

@@ -5,8 +5,9 @@
 #include <map>
 
 #include "sim/base/step_view.hpp"
-#include "sim/check/checks.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/checkers/history/linearizability.hpp"
+#include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim {
 
@@ -33,3 +34,10 @@ LinearVerdict check_store_history(const History& history);
 Finding check_store_linearizability(const History& history, CheckedProperties& checked);
 
 }  // namespace snowflk::sim
+
+namespace snowflk::sim::scenario {
+
+/// Runs this liveness check. Returns false on a violation.
+bool check_store_liveness(RunState& run, VirtualTime limit);
+
+}  // namespace snowflk::sim::scenario

@@ -6,12 +6,12 @@
 
 #include "sim/base/property_spec.hpp"
 #include "sim/base/text/printable.hpp"
-#include "sim/clients/command_workload.hpp"
-#include "sim/systems/user/allowed_faults.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user_store/coverage.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
-#include "sim/systems/user_store/store_liveness.hpp"
+#include "sim/systems/user_store/store_rules.hpp"
 #include "sim/systems/user_store/store_worlds.hpp"
+#include "sim/workload/commands/command_workload.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -1,6 +1,6 @@
 #include "sim/systems/user_store/store_worlds.hpp"
 
-#include "sim/base/log_uniform.hpp"
+#include "sim/base/random.hpp"
 #include "sim/base/system.hpp"
 
 namespace snowflk::sim::swarm {

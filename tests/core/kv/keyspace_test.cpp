@@ -2,7 +2,7 @@
 #include <set>
 
 #include "core/kv/float_sum.hpp"
-#include "sim/clients/colliding_keys.hpp"
+#include "sim/workload/commands/colliding_keys.hpp"
 #include "tests/core/kv/replica.hpp"
 #include "tests/support/chosen_keys.hpp"
 

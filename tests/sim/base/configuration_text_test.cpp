@@ -1,6 +1,5 @@
 // The canonical text form of a membership configuration.
-#include "sim/base/text/configuration_text.hpp"
-
+#include "sim/base/text/raft_text.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -2,10 +2,10 @@
 
 #include <map>
 
-#include "sim/check/node/frame_validation.hpp"
+#include "sim/checkers/node/frame_validation.hpp"
+#include "sim/engine/world/script_controls.hpp"
 #include "sim/systems/full/check/storage/disk_rules.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -1,6 +1,7 @@
 // Protocol versions in scenarios: syntax, story output, and recording and shrinking of upgrades.
 #include <algorithm>
 
+#include "sim/report/timeline/world_summary.hpp"
 #include "sim/scenario/coverage/ledger.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/fault_report.hpp"
@@ -8,8 +9,7 @@
 #include "sim/search/rewrite/rewrites.hpp"
 #include "sim/search/shrink/shrink.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/timeline/world_summary.hpp"
-#include "tests/sim/story/teller.hpp"
+#include "tests/sim/report/story/teller.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

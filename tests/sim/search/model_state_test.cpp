@@ -8,7 +8,7 @@
 #include "core/base/prng.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/search/exhaustive/canonical.hpp"
-#include "sim/search/exhaustive/script.hpp"
+#include "sim/search/exhaustive/replay.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::exhaustive {

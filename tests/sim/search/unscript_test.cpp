@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "sim/search/rewrite/rewrites.hpp"
-#include "sim/search/shrink/unscript.hpp"
+#include "sim/search/shrink/passes.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::search {

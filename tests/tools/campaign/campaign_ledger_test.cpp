@@ -10,9 +10,8 @@
 #include <thread>
 
 #include "core/base/prng.hpp"
-#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
-#include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
 #include "tests/tools/started.hpp"
 

@@ -1,9 +1,8 @@
 // Merging shard results is commutative, associative and idempotent.
 #include <algorithm>
 
-#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
-#include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
 
 namespace snowflk::host {

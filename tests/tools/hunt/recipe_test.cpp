@@ -1,9 +1,9 @@
 // A failure of a hunt must replay from its file alone.
-#include "sim/hunt/recipe.hpp"
+#include "sim/search/hunt/recipe.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/host/hunt/corpus_files.hpp"
-#include "sim/hunt/coverage_run.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/search/hunt/coverage_run.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::hunt {

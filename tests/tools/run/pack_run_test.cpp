@@ -1,6 +1,6 @@
 // A worker process sends the whole result of a run.
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/search/driver.hpp"
-#include "sim/state/pack.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::host {

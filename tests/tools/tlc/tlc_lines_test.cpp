@@ -1,9 +1,8 @@
 // What `sim tlc` gives to TLC, and what it reads from its output. Needs no Java.
 #include "tools/cli/tlc/tlc_lines.hpp"
-
-#include "sim/swarm/swarm.hpp"
-#include "sim/trace_file/tla.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
+#include "sim/report/trace_file/tla.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 #include "tests/tools/command.hpp"
 #include "tools/cli/tlc/tlc_module.hpp"
 #include "tools/cli/tlc/tlc_run.hpp"

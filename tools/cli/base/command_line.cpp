@@ -19,7 +19,7 @@
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
-#include "sim/host/run/wrong_command.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/help.hpp"
 #include "tools/cli/base/verdict_options.hpp"

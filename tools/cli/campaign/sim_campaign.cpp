@@ -11,10 +11,9 @@
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/target.hpp"
-#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
 #include "sim/host/campaign/campaign_run.hpp"
-#include "sim/host/campaign/campaign_summary.hpp"
 #include "sim/host/os/linux.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/time_scale.hpp"

@@ -1,11 +1,13 @@
 #include "tools/cli/check/history_evidence.hpp"
 
 #include <algorithm>
-#include <fmt/format.h>
 #include <map>
 #include <ranges>
-#include "sim/history/linear_problem.hpp"
-#include "sim/history/sessions.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/checkers/history/linear_problem.hpp"
+#include "sim/checkers/history/sessions.hpp"
 
 namespace snowflk::host::cli {
 namespace {

@@ -7,11 +7,11 @@
 
 #include "core/base/quantity.hpp"
 #include "real/os/clock.hpp"
-#include "sim/history/history_text.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/history/history_text.hpp"
+#include "sim/checkers/history/linearizability.hpp"
 #include "sim/host/base/files.hpp"
+#include "sim/host/base/html.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/viewer_page.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
 namespace snowflk::host::cli {

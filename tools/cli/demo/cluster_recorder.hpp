@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "real/client/local_cluster.hpp"
-#include "sim/story/actor.hpp"
+#include "sim/report/story/actor.hpp"
 #include "tools/cli/demo/event_history.hpp"
 
 namespace snowflk::host::cli {

@@ -22,7 +22,7 @@
 #include "core/base/quantity.hpp"
 #include "sim/host/os/linux.hpp"
 #include "sim/host/run/load_scenario.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/demo/chaos.hpp"
 #include "tools/cli/demo/demo_directory.hpp"

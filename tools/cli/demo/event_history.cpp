@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/page/messages.hpp"
+#include "sim/report/page/messages.hpp"
 
 namespace snowflk::host::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/base/history.hpp"
-#include "sim/page/page_data.hpp"
+#include "sim/report/page/page_data.hpp"
 #include "tools/cli/server/step_sampler.hpp"
 
 namespace snowflk::host::cli {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/bitcask/io/disk.hpp"
+#include "core/io/disk.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::host::cli {

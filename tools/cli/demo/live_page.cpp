@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "real/os/clock.hpp"
-#include "sim/host/base/viewer_page.hpp"
+#include "sim/host/base/html.hpp"
 #include "tools/cli/demo/node_actions.hpp"
 
 namespace snowflk::host::cli {

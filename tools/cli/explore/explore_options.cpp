@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/host/explore/strategies.hpp"
+#include "sim/host/explore/explore_runs.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/run/run_many.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "sim/host/explore/explore_checkpoint.hpp"
 #include "sim/host/explore/explore_exhaustive.hpp"
-#include "sim/host/explore/strategies.hpp"
+#include "sim/host/explore/explore_runs.hpp"
 
 namespace CLI {
 class App;

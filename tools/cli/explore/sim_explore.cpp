@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/explore/strategies.hpp"
+#include "sim/host/explore/explore_runs.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/explore/explore_options.hpp"

@@ -4,8 +4,8 @@
 
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/files.hpp"
+#include "sim/host/base/html.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/viewer_page.hpp"
 
 namespace snowflk::host::cli {
 

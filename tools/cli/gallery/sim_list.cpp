@@ -9,7 +9,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/gallery/catalogue.hpp"
 

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/files.hpp"
+#include "sim/host/base/html.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/viewer_page.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "tools/cli/base/commands.hpp"

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/host/base/html.hpp"
-#include "sim/story/actor.hpp"
+#include "sim/report/story/actor.hpp"
 
 namespace snowflk::host::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/hunt/corpus_files.hpp"
-#include "sim/host/hunt/hunt_report.hpp"
+#include "sim/host/hunt/hunt_run.hpp"
 #include "sim/host/os/linux.hpp"
 #include "sim/host/search/shard.hpp"
 #include "sim/host/search/time_scale.hpp"

@@ -14,7 +14,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/os/linux.hpp"
-#include "sim/host/run/wrong_command.hpp"
+#include "sim/host/run/load_scenario.hpp"
 
 namespace snowflk::host::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/chain/read/compare.hpp"
 #include "sim/host/run/load_scenario.hpp"
+#include "sim/report/chain/read/compare.hpp"
 
 namespace snowflk::host::cli {
 

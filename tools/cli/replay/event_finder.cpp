@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/page/event_text.hpp"
+#include "sim/report/page/event_text.hpp"
 #include "tools/cli/base/ascii_case.hpp"
 
 namespace snowflk::host::cli {

@@ -7,16 +7,16 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
+#include "sim/engine/world/state.hpp"
 #include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/explore/worker_threads.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/run_seed.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
-#include "sim/timeline/timeline.hpp"
-#include "sim/timeline/world_summary.hpp"
-#include "sim/world/state.hpp"
+#include "sim/report/timeline/timeline.hpp"
+#include "sim/report/timeline/world_summary.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::host::cli {
 namespace {

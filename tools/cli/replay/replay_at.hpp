@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/run/loaded_run.hpp"
-#include "sim/timeline/timeline.hpp"
-#include "sim/trace_file/trace_file.hpp"
+#include "sim/host/run/load_scenario.hpp"
+#include "sim/report/timeline/timeline.hpp"
+#include "sim/report/trace_file/trace_file.hpp"
 
 namespace snowflk::host::cli {
 

@@ -12,7 +12,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/summary.hpp"
 #include "sim/host/run/run_files.hpp"
-#include "sim/journal/journal.hpp"
+#include "sim/systems/full/journal/journal.hpp"
 #include "sim/systems/full/node/journal_replay.hpp"
 #include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/replay/event_finder.hpp"

@@ -6,14 +6,14 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/engine/world/state.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/summary.hpp"
 #include "sim/host/os/linux.hpp"
-#include "sim/host/run/loaded_run.hpp"
-#include "sim/world/state.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/replay/bisect_side.hpp"
 

@@ -6,15 +6,15 @@
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
-#include "sim/chain/read/compare.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/base/target.hpp"
 #include "sim/host/run/bundled_scenarios.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/host/run/run_seed.hpp"
-#include "sim/host/run/wrong_command.hpp"
+#include "sim/report/chain/read/compare.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/replay/event_finder.hpp"

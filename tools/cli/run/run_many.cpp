@@ -8,8 +8,8 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/progress.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/story/phrases.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "snowflk/any_machine.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/host/search/driver.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 #include "tools/cli/base/commands.hpp"
 
 namespace CLI {

@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/base/properties.hpp"
-#include "sim/scenario/syntax/quantity.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "tools/cli/run/run_many.hpp"
 
 namespace snowflk::host::cli {

@@ -11,10 +11,10 @@
 #include "core/kv/service.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/os/log.hpp"
+#include "sim/engine/world/driver.hpp"
 #include "sim/host/base/build_id.hpp"
-#include "sim/journal/journal.hpp"
-#include "sim/journal/node_state.hpp"
-#include "sim/world/effects_digest.hpp"
+#include "sim/systems/full/journal/journal.hpp"
+#include "sim/systems/full/journal/node_state.hpp"
 
 namespace snowflk::host::cli {
 namespace {

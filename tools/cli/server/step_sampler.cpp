@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/command_text.hpp"
-#include "sim/page/event_text.hpp"
-#include "sim/page/messages.hpp"
-#include "sim/page/node_facts.hpp"
-#include "sim/story/actor.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/report/page/event_text.hpp"
+#include "sim/report/page/messages.hpp"
+#include "sim/report/page/node_facts.hpp"
+#include "sim/report/story/actor.hpp"
+#include "sim/report/story/phrases.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::host::cli {

@@ -14,7 +14,7 @@
 #include <type_traits>
 
 #include "real/server/step_observer.hpp"
-#include "sim/page/page_data.hpp"
+#include "sim/report/page/page_data.hpp"
 
 namespace snowflk::host::cli {
 

@@ -3,7 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/host/run/loaded_run.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/base/path_conflict.hpp"
 
 namespace snowflk::host::cli {

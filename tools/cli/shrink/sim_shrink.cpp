@@ -7,8 +7,8 @@
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/summary.hpp"
-#include "sim/host/run/loaded_run.hpp"
-#include "sim/host/shrink/explained_report.hpp"
+#include "sim/host/run/load_scenario.hpp"
+#include "sim/host/shrink/explanation.hpp"
 #include "sim/host/shrink/interactive_search_context.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
 #include "sim/scenario/run/twice.hpp"

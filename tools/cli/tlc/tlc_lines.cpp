@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "real/os/text.hpp"
-#include "sim/trace_file/tla.hpp"
+#include "sim/report/trace_file/tla.hpp"
 
 namespace snowflk::host::cli {
 namespace {

@@ -1,5 +1,4 @@
-#include "sim/scenario/file/schema/key_tables.hpp"
-
+// Generates the reference tables of scenario keys from the parser's schema.
 #include <algorithm>
 #include <vector>
 
@@ -7,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/schema/schema.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 

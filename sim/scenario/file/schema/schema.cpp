@@ -6,7 +6,6 @@
 
 #include "core/base/assert.hpp"
 #include "sim/scenario/file/forms.hpp"
-#include "sim/scenario/file/schema/key_tables.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 

@@ -7,7 +7,7 @@
 // copy to e.g. a power loss, and inspect the result. Probes never affect the run itself.
 #pragma once
 
-#include "sim/check/checks.hpp"
+#include "sim/checkers/checks.hpp"
 
 namespace snowflk::sim {
 

@@ -5,17 +5,16 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/convergence/participants.hpp"
-#include "sim/check/convergence/quiescence.hpp"
+#include "core/kv/service.hpp"
+#include "core/node/membership/type_versions.hpp"
+#include "sim/checkers/convergence/quiescence.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/systems/full/converge/full_rules.hpp"
 #include "sim/systems/full/converge/operator_duties.hpp"
-#include "sim/systems/full/converge/type_switch.hpp"
 #include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/probes/quiescent_cluster.hpp"
-#include "sim/systems/raft/await_quiescence.hpp"
-#include "sim/systems/raft/final_reads.hpp"
-#include "sim/systems/raft/final_writes.hpp"
+#include "sim/systems/raft/liveness.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -98,3 +97,25 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
 }
 
 }  // namespace snowflk::sim::scenario
+
+namespace snowflk::sim {
+
+Finding check_version_switch(const World& world) {
+  const u32 newest_version_number = world.options().type->newest_version();
+  const NodeId leader = world.leader();
+  if (leader.nobody()) return {};
+  const u32 active_version = full_node(world, leader).replica().machine().type_version();
+  if (active_version == newest_version_number) return {};
+  std::string message = fmt::format(
+      "all members have version {} of {}, but the cluster stays in version {}",
+      newest_version_number, kv::service_of(world.options().type).name(), active_version);
+  for (const NodeId member : world.member_ids()) {
+    const std::string& failure = full_node(world, member).type_versions().failure();
+    if (failure.empty()) continue;
+    message += ": " + failure;
+    break;
+  }
+  return violation_of("type_switch", message);
+}
+
+}  // namespace snowflk::sim

@@ -1,5 +1,4 @@
-#include "sim/systems/full/converge/full_rules.hpp"
-
+// Extends the convergence check to cover corruption, repair and state divergence in full nodes.
 #include <algorithm>
 #include <set>
 
@@ -7,10 +6,11 @@
 
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
-#include "sim/check/convergence/participants.hpp"
+#include "sim/checkers/convergence/quiescence.hpp"
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 #include "sim/systems/full/check/storage/refusals.hpp"
-#include "sim/systems/full/converge/divergence.hpp"
+#include "sim/systems/full/converge/converge.hpp"
+#include "sim/systems/full/converge/operator_duties.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 

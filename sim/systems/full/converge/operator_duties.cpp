@@ -1,10 +1,14 @@
 #include "sim/systems/full/converge/operator_duties.hpp"
 
 #include <algorithm>
+#include <vector>
 
-#include "sim/check/convergence/participants.hpp"
-#include "sim/systems/full/converge/divergence.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "sim/checkers/convergence/quiescence.hpp"
+#include "sim/systems/full/converge/converge.hpp"
 #include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -65,6 +69,68 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
     }
   }
   return true;
+}
+
+namespace {
+
+bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
+  const LogIndex first = full_node(world, leader).raft()->log().first_index();
+  return full_node(world, node).is_repairing() ||
+         full_node(world, node).applied_index().next() < first;
+}
+
+bool any_needs_snapshot(const World& world, NodeId leader) {
+  return std::ranges::any_of(world.member_ids(), [&](NodeId node) {
+    return world.is_up(node) && !world.has_permanent_fault(node) &&
+           needs_snapshot(world, node, leader);
+  });
+}
+
+/// Selects the diverged nodes to stop, always leaving a majority running.
+std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
+  // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
+  const bool leader_may_be_outvoted = world.members().holds_for_majority(
+      [&](NodeId node) { return node != leader && !needs_snapshot(world, node, leader); });
+  std::vector<NodeId> diverged_nodes;
+  for (const NodeId node : world.member_ids()) {
+    const bool has_corrupted_key = canary_key_state(world.host(node)) != CanaryKeyState::right;
+    if (has_minority_state(world, node) &&
+        ((node == leader && leader_may_be_outvoted) || has_corrupted_key)) {
+      diverged_nodes.push_back(node);
+    }
+  }
+  const auto keeps_running = [&](NodeId node) {
+    return std::ranges::count(diverged_nodes, node) == 0;
+  };
+  while (!world.members().holds_for_majority(keeps_running)) diverged_nodes.pop_back();
+  return diverged_nodes;
+}
+
+}  // namespace
+
+bool resolve_divergence(RunState& run) {
+  const World& world = run.world;
+  const NodeId leader = world.leader();
+  if (leader.nobody() || !full_node(world, leader).comparison().is_state_suspect()) return true;
+  if (no_state_has_majority(world) && !any_needs_snapshot(world, leader)) return true;
+  if (why_nodes_not_quiescent(world).empty()) {
+    return true;  // A restart would only disturb the clients.
+  }
+  const auto diverged_nodes =
+      no_state_has_majority(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
+  for (const NodeId node : diverged_nodes) run.controls().crash(node, CrashKind::process);
+  // Without a majority, only a restart with --trust-state ends the others' suspicion of divergence.
+  for (const NodeId node : world.member_ids()) {
+    if (!world.is_up(node) || !full_node(world, node).comparison().is_state_suspect()) continue;
+    if (std::ranges::find(diverged_nodes, node) != diverged_nodes.end()) continue;
+    run.controls().crash(node, CrashKind::process);
+    if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
+    run.controls().host(node).starts_with_trust_state = true;
+    run.controls().restart(node);
+  }
+  if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
+  for (const NodeId node : diverged_nodes) run.controls().restart(node);
+  return run.run_scripted_events();
 }
 
 }  // namespace snowflk::sim::scenario

@@ -16,4 +16,10 @@ bool stop_outdated_state_machines(RunState& run);
 /// succeed only if the other nodes form a majority.
 bool admit_new_directories(RunState& run, VirtualTime limit);
 
+/// Simulates the operator procedure for diverged replicas (docs/run/SERVER.md).
+///
+/// If the leader reports that no majority confirms its state, stops the members with a minority
+/// state until the others have caught up. Returns false on a violation.
+bool resolve_divergence(RunState& run);
+
 }  // namespace snowflk::sim::scenario

@@ -1,7 +1,7 @@
 // Injectors for the faults that are specific to full nodes.
 #pragma once
 
-#include "sim/world/fault_effect.hpp"
+#include "sim/engine/world/fault_effect.hpp"
 
 namespace snowflk::sim {
 

@@ -1,8 +1,8 @@
 // Simulates the `snowflk member` commands for replacing a lost disk and adding a node.
 #pragma once
 
-#include "sim/world/script/script_controls.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/script_controls.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/node/membership/member_directories.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/store_files.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -8,7 +8,7 @@
 #include <array>
 #include <string_view>
 
-#include "sim/world/nodes/host.hpp"
+#include "sim/engine/nodes/host.hpp"
 
 namespace snowflk::sim {
 

@@ -1,5 +1,5 @@
-#include "sim/systems/full/node/boot.hpp"
-
+// The simulated counterpart of the server's startup code: chooses a full node's options and reads
+// its data directory.
 #include <algorithm>
 
 #include "core/bitcask/format/directory_ids.hpp"

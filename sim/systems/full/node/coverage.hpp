@@ -1,9 +1,9 @@
 // Coverage signal of a full node for the coverage-guided hunt. The node's state is abstracted to a
-// set of flags (see node_flags.hpp). A coverage point is a pair (input, flag set before the step)
+// set of flags. A coverage point is a pair (input, flag set before the step)
 // or (flag that the step sets, flag set before the step).
 #pragma once
 
-#include "sim/hunt/coverage_run.hpp"
+#include "sim/search/hunt/coverage_run.hpp"
 
 namespace snowflk::sim::hunt {
 

@@ -4,8 +4,8 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
-#include "sim/journal/node_state.hpp"
-#include "sim/state/walk.hpp"
+#include "sim/engine/state/walk.hpp"
+#include "sim/systems/full/journal/node_state.hpp"
 #include "sim/systems/full/node/store_files.hpp"
 
 namespace snowflk::sim {

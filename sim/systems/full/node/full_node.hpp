@@ -2,9 +2,10 @@
 #pragma once
 
 #include "core/node/node.hpp"
-#include "sim/story/actor.hpp"
+#include "sim/engine/nodes/host.hpp"
+#include "sim/engine/world/world.hpp"
+#include "sim/report/story/actor.hpp"
 #include "sim/systems/raft/node_options.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
@@ -78,5 +79,16 @@ u64 space_reserve_bytes(const node::Node& node);
 NodeStatus status_of(const node::Node& node);
 /// The node's role for display. REQUIRES: it is up and not in Phase::refusing.
 story::DisplayRole display_role_of_node(const node::Node& node);
+
+/// Reads the directory ids, as a driver does before it starts the node.
+std::vector<std::byte> stored_directory_ids(const Disk& disk);
+
+/// Returns true if both directory id files may be corrupt.
+bool has_damaged_directory_ids(const Disk& disk);
+
+/// Like stored_directory_ids(), but falls back to the ids that the simulator pre-assigns to the
+/// initial members, until the node has written a valid id file.
+std::vector<std::byte> read_or_assign_directory_ids(const Host& node_host, const Disk& disk,
+                                                    const WorldOptions& world);
 
 }  // namespace snowflk::sim

@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/command_text.hpp"
-#include "sim/journal/journal.hpp"
-#include "sim/journal/node_state.hpp"
+#include "sim/engine/world/driver.hpp"
+#include "sim/engine/world/world.hpp"
+#include "sim/systems/full/journal/journal.hpp"
+#include "sim/systems/full/journal/node_state.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/effects_digest.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

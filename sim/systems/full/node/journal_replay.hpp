@@ -1,12 +1,12 @@
-// Replays a real node's recorded inputs (sim/journal) inside a simulated world, so that all tools
-// for inspecting simulated runs work on it.
+// Replays a real node's recorded inputs (sim/systems/full/journal) inside a simulated world, so
+// that all tools for inspecting simulated runs work on it.
 #pragma once
 
 #include <expected>
 #include <memory>
 
-#include "sim/journal/journal.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
+#include "sim/systems/full/journal/journal.hpp"
 
 namespace snowflk::sim {
 

@@ -3,8 +3,8 @@
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
-#include "sim/journal/node_state.hpp"
-#include "sim/state/walk.hpp"
+#include "sim/engine/state/walk.hpp"
+#include "sim/systems/full/journal/node_state.hpp"
 
 namespace snowflk::sim::state {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/node/node.hpp"
-#include "sim/world/state.hpp"
+#include "sim/engine/world/state.hpp"
 
 namespace snowflk::sim::state {
 

@@ -6,7 +6,7 @@
 
 #include "core/kv/command.hpp"
 #include "core/kv/connection.hpp"
-#include "sim/history/model.hpp"
+#include "sim/checkers/history/model.hpp"
 #include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {

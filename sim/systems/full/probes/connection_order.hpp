@@ -6,7 +6,7 @@
 // is not exercised.
 #pragma once
 
-#include "sim/check/checks.hpp"
+#include "sim/checkers/checks.hpp"
 
 namespace snowflk::sim {
 

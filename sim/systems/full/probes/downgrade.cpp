@@ -1,10 +1,11 @@
-#include "sim/systems/full/probes/downgrade.hpp"
-
+// Checks that an older binary would reject each data directory, because it would otherwise skip
+// newer commands in the log. Inspects the metadata only; no older binary is run.
 #include <fmt/format.h>
 
 #include "core/node/membership/versions.hpp"
-#include "sim/systems/full/check/storage/metadata.hpp"
+#include "sim/systems/full/check/storage/disk_rules.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 

@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/idling.hpp"
-
+// Checks that an idle cluster keeps its leader, does no disk I/O, and sends little but heartbeats.
+// Reads for scrubs and state comparisons are not counted.
 #include <algorithm>
 #include <vector>
 
@@ -7,6 +7,7 @@
 
 #include "core/node/audit/comparison.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

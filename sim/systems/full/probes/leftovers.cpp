@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/leftovers.hpp"
-
+// Leak checks: an idle node holds no requests and no unneeded files or disk space. Disk usage is
+// not checked after I/O errors or corruption.
 #include <algorithm>
 #include <span>
 #include <string>
@@ -9,6 +9,7 @@
 
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/store_files.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

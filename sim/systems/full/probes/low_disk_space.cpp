@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/low_disk_space.hpp"
-
+// Property "little_room": a healthy cluster keeps working on nearly full disks
+// (docs/run/STORAGE.md). Does not require ordinary writes to succeed.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -10,6 +10,7 @@
 #include "core/bitcask/compaction/merge_choice.hpp"
 #include "core/node/membership/versions.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -1,11 +1,14 @@
-#include "sim/systems/full/probes/memory.hpp"
-
+// Checks that the memory of an idle node is bounded.
+//
+// Memory is measured by walking the node's declared state, so new members are covered automatically
+// and get a small default allowance. Allocator overhead and peak usage under load are not measured.
 #include <algorithm>
 
 #include <fmt/format.h>
 
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/state_dump.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/checks.hpp"
-#include "sim/world/script/script_controls.hpp"
-#include "sim/world/world.hpp"
+#include "sim/checkers/checks.hpp"
+#include "sim/engine/world/script_controls.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -6,17 +6,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/systems/full/probes/downgrade.hpp"
-#include "sim/systems/full/probes/idling.hpp"
-#include "sim/systems/full/probes/leftovers.hpp"
-#include "sim/systems/full/probes/low_disk_space.hpp"
-#include "sim/systems/full/probes/memory.hpp"
 #include "sim/systems/full/probes/quiescent_probe.hpp"
-#include "sim/systems/full/probes/repair_in_place.hpp"
-#include "sim/systems/full/probes/request_cost.hpp"
-#include "sim/systems/full/probes/restart.hpp"
-#include "sim/systems/full/probes/scan_completeness.hpp"
-#include "sim/systems/full/probes/timely_expiry.hpp"
 
 namespace snowflk::sim {
 namespace {

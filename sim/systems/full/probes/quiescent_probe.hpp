@@ -1,11 +1,12 @@
-// State shared by the probes of a quiescent cluster: a copy of the world with minimal latencies,
-// and the first bound that it exceeded.
+// The probes of a quiescent cluster, and the state that they share: a copy of the world with
+// minimal latencies, and the first bound that it exceeded.
 #pragma once
 
 #include <array>
 #include <span>
 #include <string_view>
 
+#include "sim/base/step_view.hpp"
 #include "sim/systems/full/probes/probe_world.hpp"
 
 namespace snowflk::sim {
@@ -53,5 +54,26 @@ class QuiescentProbe : public ProbeWorld {
  private:
   Finding finding_;
 };
+
+// Each probe has its own source file, which explains it. REQUIRES: the cluster is quiescent.
+
+void check_downgrade_rejected(QuiescentProbe& probe);
+void check_idle_cost(QuiescentProbe& probe);
+/// Checks that no member has a pending request or a stray file.
+void check_no_resource_leaks(QuiescentProbe& probe);
+/// Checks that the directory matches its manifest and that space amplification is bounded.
+void check_disk_usage(QuiescentProbe& probe, NodeId id);
+/// Deletes keys and checks that every node reclaims the space.
+void check_space_reclaimed(QuiescentProbe& probe);
+/// Tests a merge, a flood of deletions and a follower with a full disk, each on a copy of the
+/// world. Runs only if the world's disks have limited capacity.
+Finding check_low_disk_space(const ProbeWorld& probe);
+Finding check_memory(const World& world);
+Finding check_repair_in_place(const ProbeWorld& probe);
+void check_request_cost(QuiescentProbe& probe);
+Finding check_restart(const ProbeWorld& probe);
+Finding check_scan(ProbeWorld& probe);
+/// Leaves no key with a TTL, so that the cluster can go idle.
+Finding check_expiry(ProbeWorld& probe);
 
 }  // namespace snowflk::sim

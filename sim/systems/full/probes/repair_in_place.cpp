@@ -1,5 +1,6 @@
-#include "sim/systems/full/probes/repair_in_place.hpp"
-
+// Checks that a node repairs a flipped bit in place using a peer's copy. Otherwise the fallback, a
+// rebuild from the leader's snapshot, could mask a repair path that never works. Does not cover
+// larger corruption or corruption on the leader.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/store_files.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

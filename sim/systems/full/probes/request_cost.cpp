@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/request_cost.hpp"
-
+// Checks that each member answers a write and a read promptly, and that the write takes few disk
+// operations. Does not measure throughput or bytes written.
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -8,6 +8,7 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -1,10 +1,12 @@
-#include "sim/systems/full/probes/restart.hpp"
-
+// Property "same_knowledge": restarts and snapshot installs lose no state. All nodes must have the
+// same replicated state, and one node must recover its state field by field after a power loss.
+// Only the fields in `dump_replicated_state()` and `dump_persistent_state()` are compared.
 #include <fmt/format.h>
 
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/state_dump.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/scan_completeness.hpp"
-
+// Checks that a SCAN returns each key exactly once, even if every call goes to a different member.
+// Does not cover scans with concurrent writes.
 #include <algorithm>
 #include <iterator>
 #include <set>
@@ -9,9 +9,10 @@
 #include <fmt/format.h>
 
 #include "core/wire/resp_reply.hpp"
+#include "sim/engine/nodes/node_description.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/nodes/node_description.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 

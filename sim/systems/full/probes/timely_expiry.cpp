@@ -1,5 +1,5 @@
-#include "sim/systems/full/probes/timely_expiry.hpp"
-
+// Checks that in a healthy cluster with no writes, a key's TTL counts down, the key expires on
+// time, and its memory is freed. Early expiry is checked by NoEarlyExpiry.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -7,8 +7,9 @@
 #include <fmt/format.h>
 
 #include "core/node/membership/versions.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/history/linearizability.hpp"
 #include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include "core/base/prng.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/keys/value_cache.hpp"
-#include "sim/clients/colliding_keys.hpp"
+#include "sim/workload/commands/colliding_keys.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/chosen_keys.hpp"
 

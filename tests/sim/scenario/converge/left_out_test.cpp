@@ -1,11 +1,11 @@
 // Nodes whose faults are never healed. The rest of the cluster must keep making progress.
 #include <set>
 
+#include "sim/engine/world/script_controls.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/scenario/syntax/words.hpp"
-#include "sim/swarm/swarm.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/script/script_controls.hpp"
+#include "sim/workload/swarm/swarm.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 

@@ -1,11 +1,11 @@
 // The defaults of the current format, and the migration of files in older formats.
-#include "sim/scenario/file/migrate.hpp"
-
 #include <string>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "core/node/api/options.hpp"
+#include "sim/scenario/file/migrate.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "tests/sim/scenario/file/options_text.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"

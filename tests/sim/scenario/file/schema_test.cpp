@@ -1,13 +1,11 @@
 // The JSON schema and the manual's tables match the parser. SNOWFLK_REWRITE=1 regenerates both.
-#include "sim/scenario/file/schema/schema.hpp"
-
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
 
 #include "sim/scenario/file/forms.hpp"
-#include "sim/scenario/file/schema/key_tables.hpp"
+#include "sim/scenario/file/schema/schema.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "tests/catch.hpp"
 

@@ -1,7 +1,7 @@
 // The effect and timing of each script command.
 #include <algorithm>
 
-#include "sim/check/outcomes.hpp"
+#include "sim/checkers/outcomes.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"

@@ -1,7 +1,6 @@
 // The scenario syntax for durations, percentages and links.
-#include "sim/scenario/syntax/quantity.hpp"
-
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::scenario {

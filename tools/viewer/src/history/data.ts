@@ -1,4 +1,4 @@
-// A history as `sim check --page` wrote it (sim/page/history/history_page.cpp).
+// A history as `sim check --page` wrote it (sim/report/page/history/history_page.cpp).
 import type { Run } from '../model/run.ts';
 
 /** One operation. Events are numbered in the order of the history. */

@@ -1,5 +1,5 @@
-// A recorded run in the columnar format of sim/page/report_collector.hpp. Columns are typed arrays,
-// which keeps runs of a million events compact. Events are numbered from 1.
+// A recorded run in the columnar format of sim/report/page/report_collector.hpp. Columns are typed
+// arrays, which keeps runs of a million events compact. Events are numbered from 1.
 import { inflated } from '../base/packing.ts';
 
 export interface Note {
@@ -31,7 +31,7 @@ export interface Lesson {
   scenario?: string;
 }
 
-/** A run of the playground (sim/play/playground.cpp). Times are in microseconds. */
+/** A run of the playground (sim/report/play/playground.cpp). Times are in microseconds. */
 export interface Play {
   text: string; // scenario JSON
   open: boolean; // whether the run can be extended

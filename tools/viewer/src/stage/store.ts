@@ -6,7 +6,7 @@ import type { Run } from '../model/run.ts';
 
 const CALLS_SHOWN = 8;
 
-/** See keys_of() in sim/page/node_facts.hpp. */
+/** See keys_of() in sim/report/page/node_facts.hpp. */
 export function storeNodeDisplay(run: Run, state: NodeState, event: number) {
   const keys = keysAt(run, state, event);
   const label =

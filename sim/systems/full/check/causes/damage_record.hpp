@@ -7,7 +7,7 @@
 #pragma once
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -8,7 +8,7 @@
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frame_inspection.hpp"
-#include "sim/check/clients/typed_replay.hpp"
+#include "sim/checkers/clients/typed_replay.hpp"
 
 namespace snowflk::sim {
 namespace {

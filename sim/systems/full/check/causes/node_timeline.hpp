@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/node/api/phase.hpp"
+#include "core/io/phase.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/base/step_view.hpp"

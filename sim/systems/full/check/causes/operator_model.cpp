@@ -8,7 +8,7 @@
 
 #include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/history/linearizability.hpp"
 
 namespace snowflk::sim {
 namespace {

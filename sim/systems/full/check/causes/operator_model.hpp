@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/full/check/causes/node_timeline.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 

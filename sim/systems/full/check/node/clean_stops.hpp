@@ -8,7 +8,7 @@
 
 #include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
-#include "sim/network/cuts.hpp"
+#include "sim/engine/network/cuts.hpp"
 
 namespace snowflk::sim {
 

@@ -1,13 +1,16 @@
-#include "sim/systems/full/check/node/fresh_reads.hpp"
-
+// Probes for stale reads without depending on a client reading at the right moment.
+//
+// A copy of a lagging node receives a read, followed by the messages in flight to it. Those were
+// sent before the read, so none can confirm it, and the copy must not serve the read while it lags.
+// Runs only on sampled steps, and only for the key-value store.
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
 #include "core/kv/service.hpp"
-#include "sim/systems/core_raft/step_sampling.hpp"
-#include "sim/systems/full/check/node/node_probe_view.hpp"
+#include "sim/engine/world/world.hpp"
+#include "sim/systems/core_raft/bookkeeping.hpp"
+#include "sim/systems/full/check/node/node_probes.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

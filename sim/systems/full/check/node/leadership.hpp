@@ -8,6 +8,8 @@
 
 namespace snowflk::sim {
 
+class World;
+
 /// TimeoutNow goes only to a voter that has the leader's whole log, and a leader that transfers
 /// leadership appends no command.
 class LeadershipTransferChecker {
@@ -29,6 +31,19 @@ class FullLeaderStepsDownChecker {
 
  private:
   std::array<bool, kNodesMax> was_full_{};
+};
+
+/// Property "true_removal": a current member never concludes that it was removed from the cluster.
+/// Does not verify that a removed node finds out.
+class NoFalseRemoval {
+ public:
+  /// Call after every step of a full node.
+  Finding observe(const World& world, NodeId stepped_node, CheckedProperties& checked);
+
+ private:
+  // Bitmask of the members before the step, and the index of their configuration entry.
+  u32 member_mask_ = 0;
+  LogIndex config_index_;
 };
 
 }  // namespace snowflk::sim

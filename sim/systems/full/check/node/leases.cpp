@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "core/node/membership/member_directories.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -1,12 +1,13 @@
-#include "sim/systems/full/check/node/missed_wakeup.hpp"
-
+// Property "true_deadline": detects a missed wake-up, where a node has work ready but sets no timer
+// for it. Heartbeats normally mask this bug, because any input resumes the work. Unnecessary
+// wake-ups are left to SpinningNodeChecker.
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/user/user_frame.hpp"
-#include "sim/systems/core_raft/step_sampling.hpp"
-#include "sim/systems/full/check/node/node_probe_view.hpp"
+#include "sim/systems/core_raft/bookkeeping.hpp"
+#include "sim/systems/full/check/node/node_probes.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {

@@ -1,9 +1,11 @@
-#include "sim/systems/full/check/node/timeout_probe.hpp"
-
+// Property "ends_in_time": every wait has a timeout. A copy of the node is cut off from its peers
+// and its disk and receives only timer wake-ups. It must still answer all pending requests and,
+// where required, step down. Does not verify the contents of the replies.
 #include <algorithm>
 
 #include <fmt/format.h>
-#include "sim/systems/full/check/node/node_probe_view.hpp"
+
+#include "sim/systems/full/check/node/node_probes.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::sim {

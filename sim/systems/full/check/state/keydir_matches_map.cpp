@@ -1,6 +1,6 @@
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 
-#include "sim/history/linearizability.hpp"
+#include "sim/checkers/history/linearizability.hpp"
 #include "sim/systems/full/check/causes/damage_record.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/store_files.hpp"

@@ -7,8 +7,8 @@
 #pragma once
 
 #include "sim/base/step_view.hpp"
-#include "sim/history/model.hpp"
-#include "sim/world/nodes/host.hpp"
+#include "sim/checkers/history/model.hpp"
+#include "sim/engine/nodes/host.hpp"
 
 namespace snowflk::sim {
 

@@ -7,10 +7,10 @@
 #include "core/kv/service.hpp"
 #include "core/kv/watch_table.hpp"
 #include "core/node/node.hpp"
-#include "sim/check/clients/log_replay.hpp"
-#include "sim/disk/disk.hpp"
+#include "sim/checkers/clients/log_replay.hpp"
+#include "sim/engine/disk/disk.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -9,7 +9,7 @@
 
 #include <vector>
 
-#include "sim/check/clients/sessionless_run.hpp"
+#include "sim/checkers/clients/sessionless_run.hpp"
 
 namespace snowflk::sim {
 

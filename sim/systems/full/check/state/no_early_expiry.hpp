@@ -8,7 +8,7 @@
 
 #include <array>
 
-#include "sim/check/clients/sessionless_run.hpp"
+#include "sim/checkers/clients/sessionless_run.hpp"
 
 namespace snowflk::sim {
 

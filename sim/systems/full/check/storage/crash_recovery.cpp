@@ -4,14 +4,13 @@
 
 #include "core/bitcask/recovery/classify.hpp"
 #include "core/node/membership/member_directories.hpp"
+#include "sim/engine/world/world.hpp"
 #include "sim/systems/full/check/node/leases.hpp"
-#include "sim/systems/full/check/storage/file_damage.hpp"
 #include "sim/systems/full/check/storage/isolated_node.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 #include "sim/systems/full/node/state_dump.hpp"
 #include "sim/systems/full/node/store_files.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -6,7 +6,7 @@
 // already corrupt or ignore syncs are not probed.
 #pragma once
 
-#include "sim/check/raft/persistent_state.hpp"
+#include "sim/checkers/raft/persistent_state.hpp"
 #include "sim/systems/full/check/state/model_agrees.hpp"
 #include "sim/systems/full/check/state/state_digest.hpp"
 

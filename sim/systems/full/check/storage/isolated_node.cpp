@@ -1,9 +1,8 @@
 #include "sim/systems/full/check/storage/isolated_node.hpp"
 
 #include "sim/base/step_view.hpp"
-#include "sim/systems/full/node/boot.hpp"
+#include "sim/engine/nodes/supervisor.hpp"
 #include "sim/systems/full/node/full_node.hpp"
-#include "sim/world/nodes/supervisor.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/systems/full/check/node/node_probe_view.hpp"
-#include "sim/world/nodes/host.hpp"
+#include "sim/engine/nodes/host.hpp"
+#include "sim/systems/full/check/node/node_probes.hpp"
 
 namespace snowflk::sim {
 

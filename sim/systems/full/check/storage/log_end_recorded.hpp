@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/nodes/host.hpp"
+#include "sim/engine/nodes/host.hpp"
 
 namespace snowflk::sim {
 

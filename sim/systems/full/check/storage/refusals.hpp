@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/world.hpp"
+#include "sim/engine/world/world.hpp"
 
 namespace snowflk::sim {
 

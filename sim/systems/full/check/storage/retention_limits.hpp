@@ -1,13 +1,16 @@
-// Property "kept_for_others": the log and obsolete files that a node retains for lagging followers
-// are bounded. Property "drop_leaves_majority": a follower drops its data to free space only if a
-// majority still has it (docs/run/STORAGE.md). Minimum retention is checked by SnapshotRules.
+// Checks which files and log entries a node keeps.
 #pragma once
 
 #include <vector>
 
 #include "sim/base/step_view.hpp"
+#include "sim/engine/disk/disk.hpp"
 
 namespace snowflk::sim {
+
+// Property "kept_for_others": the log and obsolete files that a node retains for lagging followers
+// are bounded. Property "drop_leaves_majority": a follower drops its data to free space only if a
+// majority still has it (docs/run/STORAGE.md). Minimum retention is checked by SnapshotRules.
 
 /// Sealed segments that a node may retain for its followers (docs/run/STORAGE.md).
 inline constexpr std::size_t kRetainedSegmentsMax = 8;
@@ -44,5 +47,11 @@ class RetentionLimits {
   raft::Configured latest_config_;  // configuration of the most recent leader
   std::vector<Member> members_;
 };
+
+/// Property "space_for_startup": a node that lacks the disk space to start does not keep files that
+/// it no longer needs. Otherwise a crash on a full disk would leave it down until an operator acts.
+///
+/// REQUIRES: a full node.
+Finding check_space_for_startup(const StepView& view, const Disk& disk);
 
 }  // namespace snowflk::sim

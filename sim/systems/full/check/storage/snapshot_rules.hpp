@@ -3,11 +3,13 @@
 // snapshot's contents.
 #pragma once
 
+#include <array>
 #include <map>
 #include <vector>
 
 #include "sim/base/step_view.hpp"
-#include "sim/disk/disk.hpp"
+#include "sim/engine/disk/disk.hpp"
+#include "sim/engine/nodes/host.hpp"
 
 namespace snowflk::sim {
 
@@ -34,5 +36,26 @@ class SnapshotRules {
 
 /// Checks that a node reports a corrupt hint file only if the backup copy is unusable too.
 Finding check_hint_copy_fallback(const StepView& view, const Disk& disk);
+
+/// Checks the reason that a leader gives for aborting a snapshot transfer (docs/run/STORAGE.md). A
+/// later attempt usually succeeds, so a needless abort would otherwise pass. This is a part of the
+/// property "explained_errors".
+class ExplainedAborts {
+ public:
+  Finding observe(const Host& host, const StepView& view);
+
+ private:
+  /// The transfer that a node was sending after its last step.
+  struct Transfer {
+    NodeId to;
+    LogIndex index;
+    u64 bytes = 0;
+    Instant last_reply_at;  // or when the transfer began
+  };
+  static bool explains(const Host& host, const StepView& view, const Transfer& transfer,
+                       node::SnapshotAbortReason reason);
+
+  std::array<Transfer, kNodesMax> transfers_{};
+};
 
 }  // namespace snowflk::sim
