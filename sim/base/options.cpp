@@ -203,8 +203,9 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes exceeds the number of nodes";
   if (auto error = options.system->worlds->unsupported_option(options)) return error;
   for (const FaultClassSpec& spec : kFaultClassSpecs) {
-    if (options.faults.*spec.every == Duration{0} || options.system->faults->supports(spec.kind))
+    if (options.faults.*spec.every == Duration{0} || options.system->faults->supports(spec.kind)) {
       continue;
+    }
     return "the system under test does not support the fault " + std::string{name_of(spec.kind)};
   }
   if (auto error = validate_network_options(options.network)) return error;

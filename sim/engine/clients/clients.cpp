@@ -37,8 +37,9 @@ Clients::Clients(const WorldOptions& world)
       network_(world.network),
       workload_(world.system->make_workload(world)),
       operations_left_(world.workload.operations) {
-  if (!world.system->traits.has_client_latency)
+  if (!world.system->traits.has_client_latency) {
     network_.delay_min = network_.delay_mean = Duration{0};
+  }
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
 
@@ -346,8 +347,9 @@ std::optional<Returned> Clients::on_reply_arrived(u64 slot, Schedule& schedule, 
     SNOWFLK_ASSERT(written);
   }
   const u32 number = connection.client;
-  if (outcome == Outcome::ok && workload_->follows_redirects())
+  if (outcome == Outcome::ok && workload_->follows_redirects()) {
     last_replying_node_ = connection.node;
+  }
   if (outcome == Outcome::failed && workload_->follows_redirects()) {
     follow_redirect(redirect_target(as_text(client_message.bytes)), number, schedule, event);
   }

@@ -180,8 +180,9 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   JsonObjectBuilder file;
   file.add("format", fmt::format("{}", kScenarioFormat));
   file.add("story", json_text(scenario.story));
-  if (const auto mode = options.system->traits.fixed_mode)
+  if (const auto mode = options.system->traits.fixed_mode) {
     file.add("mode", json_text(name_of(*mode)));
+  }
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
     file.add(key, value);
   }

@@ -42,8 +42,9 @@ bool converge(RunState& run) {
   if (run.world.options().safety_only) {
     run.checks->checked().skip("convergence", SkipReason::beyond_bounds);
   }
-  if (!inject_permanent_faults(run) || !run.world.system().checking->prepare_healing(run))
+  if (!inject_permanent_faults(run) || !run.world.system().checking->prepare_healing(run)) {
     return false;
+  }
   run.narrate("faults stop: partitions heal, and nodes that are down start");
   run.history_events_at_heal = run.world.history().events();
   release_held_events(run);

@@ -59,8 +59,9 @@ bool run_after_script(RunState& run) {
   if (script_completed && !check_deferred_faults_fired(run)) return false;
   if (!run.scenario->script.empty()) run.checks->run_crash_recovery_probes(run.world);
   run.checks->check_full_state(run.world);
-  if (run.adopt_checker_violation() || !run.world.system().checking->probe_under_faults(run))
+  if (run.adopt_checker_violation() || !run.world.system().checking->probe_under_faults(run)) {
     return false;
+  }
   if ((run.scenario->heal || !script_completed) && !converge(run) && !run.apply_waiver()) {
     return false;
   }
@@ -293,7 +294,11 @@ void start_run(RunState& run, const RunSettings& settings) {
   // Some languages randomize map order per process, so a determinism check uses a new process.
   if (settings.copy_every_events != 0 && code != nullptr && code->renew != nullptr) code->renew();
   if (!copies_cheaply(code)) run.settings.copy_every_events = 0;
-  if (isolation_of(code) == Isolation::processes) code->isolate(settings.isolates_nodes);
+  if (isolation_of(code) == Isolation::processes) {
+    code->isolate(settings.isolates_nodes);
+  } else if (settings.isolates_nodes) {
+    run.settings.copy_every_events = kEventsPerCopy;
+  }
   if (!settings.computes_run_digest) run.change().disable_digest();
   static_cast<void>(execute_script(run));
 }

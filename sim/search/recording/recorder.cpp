@@ -307,8 +307,9 @@ RecordedRun Recorder::recording(const scenario::Scenario& original, const WorldO
   scenario.held_disk_op_is_in_flight = true;
   scenario.heal = until_healing;
   scenario.manual_scheduling = {"timers", "messages", "disks"};
-  if (options.system->traits.uses_peer_connections)
+  if (options.system->traits.uses_peer_connections) {
     scenario.manual_scheduling.emplace_back("streams");
+  }
   if (read_scheduling_ == ReadScheduling::manual_scheduling) {
     scenario.manual_scheduling.emplace_back("reads");
   }

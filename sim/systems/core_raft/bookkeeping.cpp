@@ -27,8 +27,9 @@ Finding check_match_index(const StepView& view, const Host& peer) {
   view.mark_property_checked("true_beliefs");
   const LogIndex match = view.raft->progress(peer.id).match_index;
   const Term term = view.log->term_at(match);
-  if (raft->log().contains(match, term) && peer.replica().durable_index() >= match)
+  if (raft->log().contains(match, term) && peer.replica().durable_index() >= match) {
     return std::nullopt;
+  }
   return bookkeeping_violation(
       view, "log", fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
 }

@@ -61,8 +61,9 @@ std::optional<std::string> InMemoryWorlds::unsupported_option(const WorldOptions
   for (const StartingLog& start : options.start) {
     if (!start.members.empty()) key = "start.members";
   }
-  if (!options.system->has_properties(PropertyFamily::raft) && !options.start.empty())
+  if (!options.system->has_properties(PropertyFamily::raft) && !options.start.empty()) {
     key = "start";
+  }
   find_difference(options.network, supported.network, key);
   find_difference(options.disk, supported.disk, key);
   find_difference(options.faults, supported.faults, key);

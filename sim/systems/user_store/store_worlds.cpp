@@ -22,8 +22,9 @@ WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store
   workload.think_mean = log_uniform(prng, options.chaos / (operations_per_client * 4),
                                     options.chaos / operations_per_client);
   system_of(&store).adopt(options, &store);
-  if (prng.chance({1, 2}))
+  if (prng.chance({1, 2})) {
     options.system->worlds->apply_profile(static_cast<u32>(prng.next()), options);
+  }
   return options;
 }
 
