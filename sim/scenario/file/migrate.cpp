@@ -95,6 +95,25 @@ void rename_keys(Value& file) {
   }
 }
 
+/// Finds an old key in a file of the current format, or beside its new name.
+std::optional<ParseError> find_old_key(Value& file) {
+  for (const RenamedKey& key : kRenamedKeys) {
+    std::size_t step = 0;
+    for (const Value* object : objects_of(file, key.group)) {
+      const std::string index = key.group == "script" ? fmt::format("[{}]", step++) : "";
+      const Value* old = object->find(key.from);
+      if (old == nullptr) continue;
+      return ParseError{
+          .line = old->line,
+          .path =
+              fmt::format("${}{}{}.{}", key.group.empty() ? "" : ".", key.group, index, key.from),
+          .text = fmt::format("this key is now named \"{}\"{}", key.to,
+                              object->find(key.to) != nullptr ? ", which is also given" : "")};
+    }
+  }
+  return std::nullopt;
+}
+
 /// Sets `group`.`key`, unless the file does.
 void set_default(Value& file, std::string_view group, std::string_view key, Value value) {
   Value empty_object;
@@ -180,7 +199,7 @@ std::optional<ParseError> migrate(Value& file, const AnyProtocol* user_code) {
         fmt::format("format {} needs a newer snowflk: this one reads formats up to {}", format,
                     kScenarioFormat));
   }
-  if (file.find("format") != nullptr) return std::nullopt;
+  if (file.find("format") != nullptr) return find_old_key(file);
   const i64 form = number_member<i64>(file, "form", 1);
   if (form != 1 && form != 2) {
     return error_at_key(
@@ -188,6 +207,7 @@ std::optional<ParseError> migrate(Value& file, const AnyProtocol* user_code) {
         fmt::format(R"(expected 1 or 2; new files have "format": {} instead)", kScenarioFormat));
   }
   rename_keys(file);
+  if (auto error = find_old_key(file)) return error;
   const bool has_full_nodes = user_code == nullptr && file.find("program") == nullptr &&
                               text_member(file, "mode") != "protocol";
   const bool is_swarm = is_true(file.find("swarm"));
@@ -197,9 +217,9 @@ std::optional<ParseError> migrate(Value& file, const AnyProtocol* user_code) {
   if (form == 1 && !is_recorded && has_any_key(file, {"script", "start"})) {
     file.set("lenient", boolean_value(true));
   }
-  // The disk operations and messages of full nodes have changed since the schedule was recorded.
-  if (is_recorded && has_full_nodes) file.set("requires_all_steps", boolean_value(true));
-  if (is_swarm && file.find("generator") != nullptr && file.find("seed") != nullptr) {
+  // The simulator has changed since the schedule was recorded.
+  if (is_recorded) file.set("requires_all_steps", boolean_value(true));
+  if (is_swarm && file.find("seed") != nullptr) {
     mark_world_as_lost(file, number_member<u64>(file, "seed", 0));
   }
   for (const std::string_view key : {"form", "release", "generator"}) file.erase(key);

@@ -312,7 +312,7 @@ constexpr std::array kNodeVerbs{
         {.needs = {"how"}, .is_fault = always, .describe_step = describe_permanent_fault}),
     verb_spec<CrashArgs>(
         Verb::upgrade, "upgrade", kNodesShape, do_upgrade,
-        "Kills these processes and restarts them in another version (an upgrade or downgrade)",
+        "Kills these processes. They offer another protocol version from their next `restart`",
         {.needs = {"version"}, .optional_keys = {"in_flight"}, .is_fault = always}),
     verb_spec<CampaignArgs>(
         Verb::campaign, "campaign", kNodeShape, do_campaign,

@@ -29,7 +29,7 @@ TEST_CASE("sim migrate rewrites a file without changing its run, and keeps a bac
   const std::string digest = digest_of_run(scratch, "s.json");
   const Ran ran = snowflk(scratch, "sim migrate s.json");
   CHECK(ran.exit == 0);
-  CHECK(ran.out == "s.json: migrated\n");
+  CHECK(ran.out == "s.json: migrated, without its comments: copy them from the backup\n");
   CHECK(contains(ran.err, "s.json.~1~"));
   CHECK(read_whole_file(scratch.path("s.json.~1~")) == kOldScenario);
   auto file = json_file(scratch, "s.json");
@@ -79,7 +79,7 @@ TEST_CASE("sim migrate continues after a bad file") {
   const Ran ran = snowflk(scratch, "sim migrate bad.json s.json");
   CHECK(ran.exit == 1);
   CHECK(contains(ran.err, "bad.json"));
-  CHECK(ran.out == "s.json: migrated\n");
+  CHECK(ran.out == "s.json: migrated, without its comments: copy them from the backup\n");
 }
 
 TEST_CASE("sim migrate --node rewrites a scenario for a user's program") {

@@ -1,4 +1,5 @@
 // `snowflk sim migrate`: rewrites scenario files of earlier releases in the current format.
+#include <algorithm>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -23,10 +24,12 @@ OrExit<std::string> migrate_file(const Target& target, const std::string& path) 
   if (sim::scenario::parse_json(*text).value().find("format") != nullptr) {
     return "already in the current format";
   }
-  // The backup keeps the file's comments.
   const auto error = write_file(path, write(migrated_file(*loaded)), Backup::always);
   if (error) return std::unexpected(fail_with(*error));
-  return "migrated";
+  // Only comments make to_strict_json() remove a slash.
+  const bool had_comments = std::ranges::count(*text, '/') !=
+                            std::ranges::count(sim::scenario::to_strict_json(*text).value(), '/');
+  return had_comments ? "migrated, without its comments: copy them from the backup" : "migrated";
 }
 
 Exit migrate_files(const Target& target, const std::vector<std::string>& paths) {

@@ -314,6 +314,15 @@ TEST_CASE("bad input survives the migration, and is refused with its place") {
   for (const char* text : {"[]", "7", "null", "{}"}) CHECK_FALSE(parse(text));
 }
 
+TEST_CASE("an old key in the current format is refused with its new name") {
+  CHECK(load_error_with(R"("format": 3, "faults": {"coup_every": "1s"})") ==
+        R"(x:1: $.faults.coup_every: this key is now named "leader_change_every")");
+  CHECK(load_error_with(R"("format": 3, "script": [{"run": "1s"}, {"mend": 1}])") ==
+        R"(x:1: $.script[1].mend: this key is now named "clear_disk_faults")");
+  CHECK(load_error_with(R"("by_hand": [], "manual": [])") ==
+        R"(x:1: $.by_hand: this key is now named "manual", which is also given)");
+}
+
 TEST_CASE("a newer format is refused before the other keys") {
   CHECK(load_error_with(R"("later": 1, "format": 4)") ==
         "x:1: $.format: format 4 needs a newer snowflk: this one reads formats up to 3");
@@ -342,17 +351,18 @@ TEST_CASE("a migrated recorded schedule that skips a step is inconclusive") {
   CHECK(why_inconclusive(head + "]") == "");
   CHECK(why_inconclusive(head + stale + "}]").starts_with("1 of the 3 recorded steps no longer"));
   CHECK(why_inconclusive(R"("form": 2, )" + head + stale + "}]") != "");
+  CHECK(why_inconclusive(R"("mode": "protocol", )" + head + stale + "}]") != "");
   CHECK(why_inconclusive(head + stale + R"(, "optional": true}])") == "");
-  // A bug fix may explain the skipped steps of these, so they only get a warning.
+  // A bug fix may explain the skipped steps of a new schedule, so it only gets a warning.
   CHECK(why_inconclusive(R"("format": 3, )" + head + stale + "}]") == "");
-  CHECK(why_inconclusive(R"("mode": "protocol", )" + head + stale + "}]") == "");
 }
 
-TEST_CASE("a file with a generator and a seed is inconclusive") {
+TEST_CASE("an old random world with a seed is inconclusive") {
   const std::string swarm = R"("swarm": true, "mode": "lite", )";
   CHECK(why_inconclusive(swarm + R"("generator": 14, "seed": 42)").contains("from seed 42"));
   CHECK(why_inconclusive(swarm + R"("generator": 14)") == "");
-  CHECK(why_inconclusive(swarm + R"("seed": 42)") == "");
+  CHECK(why_inconclusive(swarm + R"("seed": 42)").contains("from seed 42"));
+  CHECK(why_inconclusive(swarm + R"("format": 3, "seed": 42)") == "");
   // This file spells out its world.
   CHECK(why_inconclusive(R"("generator": 14, "seed": 42, "nodes": 3)") == "");
 }
