@@ -294,7 +294,7 @@ void start_run(RunState& run, const RunSettings& settings) {
   // Some languages randomize map order per process, so a determinism check uses a new process.
   if (settings.copy_every_events != 0 && code != nullptr && code->renew != nullptr) code->renew();
   if (!copies_cheaply(code)) run.settings.copy_every_events = 0;
-  if (isolation_of(code) == Isolation::processes) {
+  if (code != nullptr && isolation_of(code) == Isolation::processes) {
     code->isolate(settings.isolates_nodes);
   } else if (settings.isolates_nodes) {
     run.settings.copy_every_events = kEventsPerCopy;
