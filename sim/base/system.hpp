@@ -144,7 +144,7 @@ class FaultModel : public Polymorphic {
   virtual std::vector<FaultyNode> choose_permanent_faults(World& world) const;
 };
 
-/// Judges a run. The functions that take a RunState return false on a violation.
+/// Checks a run. The functions that take a RunState return false on a violation.
 class Checking : public Polymorphic {
  public:
   [[nodiscard]] virtual std::unique_ptr<Checks> make_checks(const WorldOptions& options) const = 0;
