@@ -73,8 +73,7 @@ TEST_CASE("a correct type passes, and so does a map") {
 }
 
 TEST_CASE("a pass has evidence, and runs without an answer are inconclusive") {
-  const SimResult passed =
-      simulate<SoundDepot>({.seeds = {1, 4}, .scenario = kSmallWorld, .strict = true});
+  const SimResult passed = simulate<SoundDepot>({.seeds = {1, 4}, .scenario = kSmallWorld});
   CHECK(passed.verdict == "pass");
   CHECK(passed.warnings.empty());
   CHECK_THAT(passed.evidence, Contains("answered=") && Contains("by_kind="));
@@ -229,25 +228,4 @@ TEST_CASE("commands that are drawn from the state fit it, and the result counts 
 }
 
 }  // namespace
-
-// check() methods with other signatures are ignored.
-struct ReturnsBool {
-  [[nodiscard]] bool check() const;
-};
-struct Changes {
-  void check();
-};
-struct IsCommand {
-  struct check {};  // NOLINT(readability-identifier-naming)
-};
-class Hidden {
-  void check() const;
-};
-struct TwoChecks {
-  void check(int) const;
-  void check() const noexcept;
-};
-static_assert(!detail::Checks<ReturnsBool> && !detail::Checks<Changes> && !detail::Checks<Jobs>);
-static_assert(!detail::Checks<IsCommand> && !detail::Checks<Hidden> && detail::Checks<TwoChecks>);
-
 }  // namespace snowflk::testing

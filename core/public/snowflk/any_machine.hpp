@@ -102,8 +102,7 @@ class AnyMachine {
   [[nodiscard]] virtual const std::map<std::string, std::string>* records() const {
     return nullptr;
   }
-  /// Runs the type's invariant check, `void check() const`, if it has one. Returns the exception
-  /// message if the check fails.
+  /// Runs the type's invariant check, `check()`, if it has one. Returns a message if it fails.
   [[nodiscard]] virtual std::optional<std::string> broken_rule() const { return std::nullopt; }
   /// Returns the underlying state, or null if its type is not `State`.
   template <class State>
@@ -194,7 +193,7 @@ class AnyType {
                         std::vector<std::string>& words) const {
     draw(command, random, words);
   }
-  /// Whether the type has a `void check() const`.
+  /// Whether the type has a `check()`.
   [[nodiscard]] virtual bool has_check() const { return false; }
 };
 

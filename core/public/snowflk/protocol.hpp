@@ -19,6 +19,7 @@
 
 #include <optional>
 #include "snowflk/fields.hpp"
+#include "snowflk/optional_members.hpp"
 
 namespace snowflk {
 namespace stores {
@@ -145,6 +146,7 @@ class Host {
 ///   void on_written(protocol::Host&, std::uint64_t number);  // needed if a write completes later
 ///   static std::string describe(std::string_view name, std::string_view bytes);  // for reports
 ///   protocol::Progress progress(std::uint32_t follower) const;  // checked while it leads
+///   void check() const;  // called after each callback; it throws, or returns a bool
 ///   static constexpr protocol::Survives survives{.reordering = false, .duplicates = false};
 ///   static constexpr bool copyable = true;  // A copy shares nothing with the original, and the
 ///                                           // class keeps no Host. Then a run forks faster.
@@ -225,16 +227,34 @@ concept SaysCopyable = requires { requires Raft::copyable; };
 
 template <class Raft>
 concept ReportsProgress = requires(const Raft& raft) {
-  { raft.progress(1U) } -> std::convertible_to<protocol::Progress>;
+  { raft.progress(1U) } -> std::convertible_to<std::optional<protocol::Progress>>;
 };
+// A private member does not count, because many Rafts have a field of this name.
+template <class Raft>
+concept HasUnusableProgress = !ReportsProgress<Raft> && requires {
+  requires std::is_member_function_pointer_v<decltype(&Raft::progress)>;
+};
+
+template <class Node>
+concept Describes = requires(std::string_view text) { Node::describe(text, text); };
+template <class Node>
+concept HasUnusableDescribe =
+    !Describes<Node> && requires(Node& node, std::string_view text) { node.describe(text, text); };
 
 template <class Raft>
 concept DeclaresFaultModel = requires {
   { &Raft::survives } -> std::convertible_to<const protocol::Survives*>;
 };
+template <class Node>
+concept HasUnusableFaultModel = !DeclaresFaultModel<Node> && SNOWFLK_DECLARES(Node, survives);
 
 template <Protocol Raft>
 class ServerOf final : public AnyServer {
+  static_assert(!HasUnusableProgress<Raft>,
+                "declare `protocol::Progress progress(std::uint32_t) const`, or rename progress()");
+  static_assert(!HasUnusableDescribe<Raft>, "describe() must be static");
+  static_assert(!HasUnusableFaultModel<Raft>, "`survives` must be a public static Survives");
+
  public:
   ServerOf(protocol::Host& host, const protocol::Stored& stored) : raft_(host, stored) {}
   explicit ServerOf(const Raft& raft) : raft_(raft) {}
@@ -243,20 +263,26 @@ class ServerOf final : public AnyServer {
     return std::make_unique<ServerOf>(host, stored);
   }
   static std::string describe(std::string_view name, std::string_view bytes) {
-    if constexpr (requires { Raft::describe(name, bytes); }) return Raft::describe(name, bytes);
+    if constexpr (Describes<Raft>) return Raft::describe(name, bytes);
     return {};
   }
   void on_message(protocol::Host& host, std::uint32_t from, std::string_view name,
                   std::string_view bytes) override {
     raft_.on_message(host, from, name, bytes);
+    check_node(raft_);
   }
-  void on_timeout(protocol::Host& host) override { raft_.on_timeout(host); }
+  void on_timeout(protocol::Host& host) override {
+    raft_.on_timeout(host);
+    check_node(raft_);
+  }
   void on_proposal(protocol::Host& host, std::string_view command) override {
     raft_.on_proposal(host, command);
+    check_node(raft_);
   }
   bool on_written(protocol::Host& host, std::uint64_t number) override {
     constexpr bool kHasIt = requires { raft_.on_written(host, number); };
     if constexpr (kHasIt) raft_.on_written(host, number);
+    check_node(raft_);
     return kHasIt;
   }
   [[nodiscard]] protocol::Status status() const override { return raft_.status(); }

@@ -21,8 +21,9 @@
 // the throw are not rolled back, so validate first and modify afterwards. The simulator fails a
 // type whose command changes the state and then throws.
 //
-// A type may assert its invariants in `void check() const`, which throws on a violation. The
-// simulator calls it after each entry; a server never does (docs/build-on/TESTING.md).
+// A type may assert its invariants in `check() const`, which throws or returns false on a
+// violation. The simulator calls it after each entry; a server never does
+// (docs/build-on/TESTING.md).
 //
 // To change a deployed type, give it a `version`, a `previous` struct and an `upgrade()`
 // (docs/build-on/VERSIONS.md).
@@ -37,6 +38,7 @@
 #include "snowflk/any_machine.hpp"
 #include "snowflk/codec.hpp"
 #include "snowflk/frameworks/hooks.hpp"
+#include "snowflk/optional_members.hpp"
 #include "snowflk/random.hpp"
 #include "snowflk/shape.hpp"
 #include "snowflk/text.hpp"
@@ -97,13 +99,23 @@ constexpr Version version_of() {
   }
 }
 
-// Matches only `void check() const`, so a type may have an unrelated member `check`.
 template <class State>
-concept Checks = requires(void (&takes)(void (State::*)() const)) { takes(&State::check); };
+concept HasUnusableCheck = !Checks<State> && SNOWFLK_DECLARES_FUNCTION(State, check);
+
 template <class Command, class State>
 concept DrawsFor = requires(Random& random, const State& state) {
   { Command::draw(random, state) } -> std::convertible_to<Command>;
 };
+template <class Command>
+concept Draws = requires(Random& random) { Command::draw(random); };
+/// Several versions of a type may share a command whose draw() takes the state of only one.
+struct StateOfAnyVersion {
+  template <class State>
+  operator const State&() const;  // NOLINT(google-explicit-constructor)
+};
+template <class Command, class State>
+concept HasUnusableDraw = SNOWFLK_DECLARES_FUNCTION(Command, draw) && !DrawsFor<Command, State> &&
+                          !Draws<Command> && !DrawsFor<Command, StateOfAnyVersion>;
 
 /// Runs `call`. Returns the message of the exception that it throws, or nullopt.
 template <class Call>
@@ -221,6 +233,9 @@ CommandShape shape_of() {
       "the type must define apply(command) or read(command) const for each of its commands");
   static_assert(!kApplies || !kReads,
                 "the type must not define both apply() and read() for the same command");
+  static_assert(!HasUnusableDraw<Command, State>,
+                "a command's draw() must be public and static, take (snowflk::Random&) or "
+                "(snowflk::Random&, const State&), and return the command");
   CommandShape shape;
   shape.name = command_name<Command>();
   if constexpr (HasHelp<Command>) shape.help = Command::help;
@@ -303,7 +318,15 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
     });
   }
   [[nodiscard]] std::optional<std::string> broken_rule() const override {
-    if constexpr (Checks<State>) return text_thrown_by([this] { state_.check(); });
+    static_assert(!HasUnusableCheck<State>,
+                  "check() must be public and take no arguments; if it is not meant for the "
+                  "simulator, rename it");
+    if constexpr (Checks<const State>) {
+      return text_thrown_by([this] { enforce([this] { return state_.check(); }); });
+    } else if constexpr (Checks<State>) {
+      State copy = state_;  // A check() that is not const must not change the replica.
+      return text_thrown_by([&] { enforce([&] { return copy.check(); }); });
+    }
     return std::nullopt;
   }
 
@@ -414,7 +437,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
     with(command, [&]<class Given>(Given given) {
       if constexpr (DrawsFor<Given, State>) {
         given = Given::draw(random, *state);
-      } else if constexpr (requires { Given::draw(random); }) {
+      } else if constexpr (Draws<Given>) {
         given = Given::draw(random);
       } else {
         random.draw(given);

@@ -98,6 +98,7 @@ class Host {
 ///
 ///   void on_timer(stores::Host&, std::string_view name);
 ///   void on_written(stores::Host&, std::uint64_t number);
+///   void check() const;  // called after each callback; it throws, or returns a bool
 ///   static constexpr bool has_cas = true;
 ///   static constexpr stores::Survives survives{.restarts = false};
 ///   static constexpr std::array states{"conflict"};  // A report says which were never reached.
@@ -144,8 +145,22 @@ namespace detail {
 template <class Node>
 concept MeantAsStore = MeantAsProtocol<Node> && !Protocol<Node> && requires { &Node::on_request; };
 
+template <class Node>
+concept HandlesWrites = requires(Node& node, stores::Host& host, std::uint64_t number) {
+  node.on_written(host, number);
+};
+template <class Node>
+concept HasUnusableOnWritten = !HandlesWrites<Node> && SNOWFLK_DECLARES(Node, on_written);
+template <class Node>
+concept HasUnusableCasFlag = !requires { Node::has_cas; } && SNOWFLK_DECLARES(Node, has_cas);
+
 template <StoreNode Node>
 class StoreNodeOf final : public AnyStoreNode {
+  static_assert(!HasUnusableOnWritten<Node>,
+                "on_written() must be public and take (stores::Host&, std::uint64_t)");
+  static_assert(!HasUnusableCasFlag<Node>, "`has_cas` must be a public static bool");
+  static_assert(!HasUnusableFaultModel<Node>, "`survives` must be a public static Survives");
+
  public:
   StoreNodeOf(stores::Host& host, const stores::Start& start) : node_(host, start) {}
 
@@ -161,22 +176,30 @@ class StoreNodeOf final : public AnyStoreNode {
     return made;
   }
   static std::string describe(std::string_view name, std::string_view bytes) {
-    if constexpr (requires { &Node::describe; }) return Node::describe(name, bytes);
+    if constexpr (Describes<Node> || requires { &Node::describe; }) {
+      return Node::describe(name, bytes);
+    }
     return std::string{bytes};
   }
   void on_message(stores::Host& host, std::uint32_t from, std::string_view name,
                   std::string_view bytes) override {
     node_.on_message(host, from, name, bytes);
+    check_node(node_);
   }
   void on_request(stores::Host& host, const stores::Request& request) override {
     node_.on_request(host, request);
+    check_node(node_);
   }
   void on_timer(stores::Host& host, std::string_view name) override {
-    if constexpr (requires { &Node::on_timer; }) return node_.on_timer(host, name);
+    if constexpr (requires { &Node::on_timer; }) {
+      node_.on_timer(host, name);
+      return check_node(node_);
+    }
     host.fail("the node set a timer, but has no public on_timer(Host&, std::string_view)");
   }
   void on_written(stores::Host& host, std::uint64_t number) override {
-    if constexpr (requires { &Node::on_written; }) node_.on_written(host, number);
+    if constexpr (HandlesWrites<Node>) node_.on_written(host, number);
+    check_node(node_);
   }
 
  private:
