@@ -271,6 +271,11 @@ snowflk_test(NAME examples/base_class
     ${CMAKE_CURRENT_SOURCE_DIR}/examples/base_class.cc)
 set_tests_properties(examples/base_class PROPERTIES
   PASS_REGULAR_EXPRESSION "needs a struct without base classes")
+# Each mistake in the file has its own compile error.
+snowflk_test(NAME examples/unusable_members COMMAND sh -c "test $(${CMAKE_CXX_COMPILER} \
+  -std=c++20 -fsyntax-only -I ${PROJECT_SOURCE_DIR}/core/public \
+  ${CMAKE_CURRENT_SOURCE_DIR}/examples/unusable_members.cc 2>&1 |\
+  grep -c 'error: static assertion failed') = 9")
 # The simulator must report a command that never returns.
 if(NOT SNOWFLK_SANITIZE)
   add_executable(endless examples/endless.cc)
@@ -298,7 +303,7 @@ if(NOT SNOWFLK_SANITIZE)
   target_link_libraries(assertion_callbacks PRIVATE
     snowflk::snowflk snowflk::dep::rapidcheck snowflk_core_options snowflk_warnings)
   snowflk_only_for_integration(assertion_callbacks)
-  foreach(framework catch2 catch2_3 googletest rapidcheck)
+  foreach(framework catch2 catch2_3 googletest rapidcheck doctest boost)
     snowflk_test(NAME examples/assertions/${framework} COMMAND ${scripts}/assertions.sh
       ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:assertion_callbacks> ${framework})
     set_tests_properties(examples/assertions/${framework} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)

@@ -18,7 +18,18 @@
 void assert_negative(int value) {
   const std::string_view kind = std::getenv("ASSERTION");
   if (kind == "crash") std::abort();
-#ifdef CHECK
+#ifdef DOCTEST_CHECK
+  DOCTEST_CHECK(value == 7);
+  if (kind == "nonfatal") DOCTEST_CHECK(value < 0);
+  if (kind == "fatal") DOCTEST_REQUIRE(value < 0);
+#elif defined(BOOST_CHECK)
+  BOOST_CHECK(value == 7);
+  if (kind == "nonfatal") BOOST_CHECK(value < 0);
+  if (kind == "fatal") BOOST_REQUIRE(value < 0);
+#elif defined(CHECK)
+#ifdef SKIP
+  if (kind == "skip") SKIP("not today");
+#endif
   CAPTURE(value);
   CHECK(value == 7);
   CHECK_FALSE(value == 8);
@@ -33,6 +44,7 @@ void assert_negative(int value) {
 #elif defined(EXPECT_TRUE)
   EXPECT_EQ(value, 7);
   SUCCEED();
+  if (kind == "skip") GTEST_SKIP() << "not today";
   if (kind == "nonfatal") EXPECT_TRUE(value < 0);
   if (kind == "fatal") ASSERT_TRUE(value < 0);
 #else
@@ -43,6 +55,8 @@ void assert_negative(int value) {
 
 #ifdef CHECK
 TEST_CASE("callback") { run_callback(std::getenv("CALLBACK")); }
+#elif defined(BOOST_CHECK)
+BOOST_AUTO_TEST_CASE(callback) { run_callback(std::getenv("CALLBACK")); }
 #elif defined(EXPECT_TRUE)
 TEST(User, Callback) { run_callback(std::getenv("CALLBACK")); }
 #else

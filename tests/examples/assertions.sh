@@ -5,7 +5,8 @@
 # usage: assertions.sh BUILD CALLBACKS FRAMEWORK
 #   BUILD      where snowflk was built
 #   CALLBACKS  the object file of assertion_callbacks.cc
-#   FRAMEWORK  catch2 (this machine's), catch2_3 (conda-forge's), googletest or rapidcheck
+#   FRAMEWORK  catch2 (this machine's), catch2_3 (conda-forge's), googletest, rapidcheck, doctest
+#              or boost
 #
 # Exit: 0 pass, 1 fail, 77 tools/setup could not install Catch2 3.
 set -eu
@@ -32,6 +33,12 @@ case $framework in
   googletest)
     header=gtest/gtest.h flags=(-lgtest_main -lgtest) fatal=ASSERT_TRUE nonfatal=EXPECT_TRUE ;;
   rapidcheck) header=rapidcheck.h flags=() fatal=RC_ASSERT nonfatal= ;;
+  doctest)
+    header=doctest/doctest.h flags=(-DDOCTEST_CONFIG_IMPLEMENT_WITH_MAIN)
+    fatal=DOCTEST_REQUIRE nonfatal=DOCTEST_CHECK ;;
+  boost)
+    header=boost/test/included/unit_test.hpp flags=(-DBOOST_TEST_MODULE=user)
+    fatal=BOOST_REQUIRE nonfatal=BOOST_CHECK ;;
 esac
 green cmake --install "$build" --prefix prefix --component development
 read -ra installed < <(PKG_CONFIG_PATH=prefix/lib/pkgconfig pkg-config --cflags --libs snowflk)
@@ -52,7 +59,10 @@ run() {  # run CALLBACK ASSERTION
 fails() {  # fails CALLBACK ASSERTION MACRO [EXPRESSION]
   echo "$1, $2:"
   red run "$1" "$2"
-  says "assertions.cc:$(grep -nF "\"$2\") $3(" "$source" | cut -d : -f 1):"
+  local line
+  line=$(grep -nF "\"$2\") $3(" "$source" | cut -d : -f 1)
+  [ "$framework" = boost ] && line="($line)" || line=:$line
+  says "assertions.cc$line:"
   says "${4:-value < 0}"
 }
 result_has() { grep -qF "$1" result || fail "the result lacks \"$1\": $(cat result)"; }
@@ -73,6 +83,8 @@ check_callbacks() {
 
 compile
 check_callbacks
+# These have no adapter: their assertions fail when the worlds run again in the test's process.
+[[ $framework != doctest && $framework != boost ]] || exit 0
 [ "$(grep -c '"propose"' failures/*.min.json)" = 2 ] || fail "the failure of check() is not shrunk"
 
 # always() reports once, saves the shrunk world, and prints commands that can be pasted.
@@ -89,6 +101,15 @@ if [ "$fatal" = REQUIRE ]; then
   fails watch explicit FAIL_CHECK "not negative"
   fails watch throws CHECK_NOTHROW "kind.at(99)"
   fails watch returns CHECK_THROWS "kind.at(0)"
+fi
+
+if [[ $framework = catch2_3 || $framework = googletest ]]; then
+  for callback in always watch check apply raft_timeout; do
+    run $callback skip >out || true  # Catch2's exit status is 4 if it skips all tests.
+    says "not today"
+    says SKIPPED
+    ! grep -E 'FAILED|verdict=|Falsifiable' out result || fail "the skip is reported as a result"
+  done
 fi
 
 [ "$framework" != rapidcheck ] || exit 0

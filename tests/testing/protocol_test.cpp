@@ -61,8 +61,9 @@ constexpr const char* kSoloWorld =
 /// Returns the verdict, the property name and the violation message.
 std::string outcome_with(Solo::Slip slip) {
   Solo::slip = slip;
+  // The only server crashes so often that a warning reports few answers.
   const SimResult result =
-      simulate<Solo>({.seeds = {1, 40}, .scenario = kSoloWorld, .shrink_runs = 0});
+      simulate<Solo>({.seeds = {1, 40}, .scenario = kSoloWorld, .shrink_runs = 0, .strict = false});
   Solo::slip = nullptr;
   return result.verdict + " " + result.property + ": " + result.sentence;
 }
@@ -153,14 +154,15 @@ TEST_CASE("static state in a class gets a warning, which a strict test does not 
              "heartbeat_interval": "50ms"},
     "workload": {"operations": 600}, "duration": "4s",
     "script": [{"run": "500ms"}, {"crash": 1}, {"restart": 1}, {"run": "3s"}]})",
-                     .shrink_runs = 0};
+                     .shrink_runs = 0,
+                     .strict = false};
   const SimResult lenient = simulate<SoloWithStaticState>(options);
   INFO(lenient);
   CHECK(lenient.verdict == "pass");
   REQUIRE(lenient.warnings.size() == 1);
   CHECK_THAT(lenient.warnings[0], Catch::Contains("global variables"));
   CHECK_THAT(errors.last_lines(), Catch::Contains("global variables"));
-  options.strict = true;
+  options.strict = SimOptions{}.strict;
   const SimResult strict = simulate<SoloWithStaticState>(options);
   CHECK(strict.verdict == "inconclusive");
   CHECK(strict.sentence == lenient.warnings[0]);
@@ -198,6 +200,16 @@ TEST_CASE("random worlds stay within the fault model of a Raft class") {
       .shrink_runs = 0};
   CHECK(simulate<AmnesicSolo>(options).verdict == "safety");
   CHECK(simulate<ShelteredSolo>(options).verdict == "pass");
+}
+
+struct CheckedSolo : Solo {
+  using Solo::Solo;
+  [[nodiscard]] bool check() const { return log.empty(); }
+};
+
+TEST_CASE("the check() of a Raft class is called after its callbacks") {
+  CHECK_THAT(simulate<CheckedSolo>({.scenario = kSoloWorld, .shrink_runs = 0}).sentence,
+             Catch::Contains("on_proposal()") && Catch::Contains("it returned false"));
 }
 
 struct OptimisticSolo : Solo {

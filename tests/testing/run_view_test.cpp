@@ -1,8 +1,10 @@
 // A user's property sees the nodes of a run, and a world in which it fails shrinks.
+#include <set>
 #include <sstream>
 
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/testing/child_call.hpp"
 #include "snowflk/rapidcheck.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
@@ -44,6 +46,72 @@ TEST_CASE("a property run is checked only by its property") {
   CHECK(watch<SoundDepot>({kSmallWorld}, {}).verdict == "mistake");
   CHECK_THAT(watch<SoundDepot>({kSmallWorld}, [](const RunView&) { std::abort(); }).sentence,
              Catch::Contains("in your property"));
+}
+
+TEST_CASE("a property that returns false is violated") {
+  const auto until = [](u64 last_event) {
+    return watch<SoundDepot>({kSmallWorld},
+                             [=](const RunView& run) { return run.event <= last_event; });
+  };
+  CHECK(until(UINT64_MAX));
+  CHECK_THAT(until(4).sentence,
+             Catch::Contains("after event 5,") && Catch::Contains("it returned false"));
+}
+
+TEST_CASE("a property is inconclusive if it asks for a state that the world does not have") {
+  const host::StderrCapture errors;
+  const auto property = [](const RunView& run) {
+    const auto* depot = run.nodes[0].state<SoundDepot>();
+    return depot == nullptr || depot->total >= 0;
+  };
+  CHECK(watch<SoundDepot>({kSmallWorld}, property));
+  const SimResult result = watch(nullptr, {kSmallWorld}, property, {});
+  CHECK(result.verdict == "inconclusive");
+  CHECK_THAT(result.sentence, Catch::Contains("always<T>()"));
+}
+
+TEST_CASE("a property is inconclusive if its scenario is") {
+  const host::StderrCapture errors;
+  const SimWorld world{R"({"format": 3, "story": "s", "duration": "1s", "inconclusive": "stale"})"};
+  CHECK(watch<SoundDepot>(world, [](const RunView&) {}).verdict == "inconclusive");
+}
+
+TEST_CASE("RapidCheck's macros discard a case, or end it with success") {
+  const auto outcome = [](const SimProperty& property) {
+    rc::detail::TestParams parameters;
+    parameters.maxSuccess = 2;
+    parameters.maxDiscardRatio = 1;
+    const auto test = [&] {
+      always<SoundDepot>({kSmallWorld}, property);
+      RC_FAIL("the case did not end");
+    };
+    return rc::detail::checkTestable(test, rc::detail::TestMetadata{}, parameters);
+  };
+  CHECK(outcome([](const RunView& run) { RC_PRE(run.event < 5); }).is<rc::detail::GaveUpResult>());
+  CHECK(outcome([](const RunView&) { RC_DISCARD("no"); }).is<rc::detail::GaveUpResult>());
+  CHECK(outcome([](const RunView& run) {
+          RC_SUCCEED_IF(run.event == 5);
+          RC_ASSERT(run.event < 5);
+        }).is<rc::detail::SuccessResult>());
+}
+
+TEST_CASE("a rerun in the caller gives each seed of a swarm its own world") {
+  std::set<std::size_t> cluster_sizes;
+  const SimProperty property = [&](const RunView& run) {
+    cluster_sizes.insert(run.nodes.size());
+    return false;  // One event is enough.
+  };
+  const auto load = [](const host::Target& target) {
+    const char* const swarm = R"({"format": 3, "story": "s", "swarm": true})";
+    return host::LoadedRun{.loaded = host::load_scenario_text(target, "swarm", swarm).value(),
+                           .seed = 1};
+  };
+  SimResult passed = host::make_sim_result("pass", "");
+  passed.worlds = 10;
+  REQUIRE(host::rerun_in_caller(
+      {.load = load, .seeds = sim::SeedRange{1, 10}, .property = &property, .options = {}},
+      passed));
+  CHECK(cluster_sizes.size() > 1);
 }
 
 TEST_CASE("a generated world in which a property fails shrinks to one without faults") {

@@ -47,10 +47,14 @@ void always(const SimWorld& world, const SimProperty& property, SimOptions optio
     options.failures = detail::counterexample_directory(caller.file_name(), caller.line());
   }
   SimResult result;
-  if constexpr (std::is_void_v<State>) {
-    result = watch(nullptr, world, property, options);
-  } else {
-    result = watch<State>(world, property, options);
+  try {
+    if constexpr (std::is_void_v<State>) {
+      result = watch(nullptr, world, property, options);
+    } else {
+      result = watch<State>(world, property, options);
+    }
+  } catch (const detail::TestSkipped&) {
+    RC_SUCCEED("the test is skipped");  // RapidCheck would count the exception as a failure.
   }
   if (result) return;
   const std::string message = detail::report_counterexample(result, std::is_void_v<State>);

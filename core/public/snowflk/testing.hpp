@@ -11,8 +11,12 @@
 //
 // Every callback may use the assertions of Catch2, GoogleTest and RapidCheck. Include the framework
 // before this header: then the first failure ends its world, is shrunk, and fails the test. If a
-// program links Catch2 or GoogleTest and none of its files has that order, each world that neither
-// crashed nor hung runs again in the calling process, so that no failure is lost.
+// program links Catch2 or GoogleTest and none of its files has that order, or if it links doctest
+// or Boost.Test, each world that neither crashed nor hung runs again in the calling process, so
+// that no failure is lost.
+//
+// SKIP, GTEST_SKIP, RC_PRE, RC_DISCARD and RC_SUCCEED end the simulation, and take effect in the
+// caller: these functions then throw the framework's exception.
 //
 // These functions fork(), so call them only while no snowflk::Node is running and no other thread
 // holds a lock that your type needs.
@@ -64,10 +68,10 @@ struct SimOptions {
   /// simulator measures it.
   std::chrono::milliseconds time_scale{0};
   /// If set, a pass that has warnings gets the verdict "inconclusive".
-  bool strict = false;
+  bool strict = true;
 };
 
-struct SimResult {
+struct [[nodiscard]] SimResult {
   /// The reply counts of one command, summed over all passing worlds.
   struct Command {
     std::string name;
@@ -145,12 +149,14 @@ struct RunView {
     std::uint64_t state_digest = 0;       // equal on nodes that have applied the same entries
     const Log* log = nullptr;             // never null
     const AnyMachine* machine = nullptr;  // the user-defined state machine, if any
+    bool* is_state_requested = nullptr;   // set by state(), if not null
 
     [[nodiscard]] bool leads() const { return role == Role::leader; }
     /// Returns the state machine at `applied_index`, or null if the node is down or `State` is not
     /// the replicated type.
     template <class State>
     [[nodiscard]] const State* state() const {
+      if (is_state_requested != nullptr) *is_state_requested = true;
       return machine == nullptr ? nullptr : machine->as<State>();
     }
   };
@@ -160,9 +166,17 @@ struct RunView {
   std::span<const Node> nodes;      // by id - 1
 };
 
-/// A property to check after each event, in a child process. It signals a violation by throwing or
-/// by failing an assertion.
-using SimProperty = std::function<void(const RunView&)>;
+/// A property to check after each event, in a child process. It signals a violation by throwing,
+/// by failing an assertion, or by returning false.
+struct SimProperty : std::function<void(const RunView&)> {
+  SimProperty() = default;
+  template <class Property>
+    requires std::invocable<Property&, const RunView&>
+  SimProperty(Property property)  // NOLINT(google-explicit-constructor)
+      : function([property = std::move(property)](const RunView& run) mutable {
+          detail::enforce([&] { return property(run); });
+        }) {}
+};
 
 // Type-erased overloads, called by the templates below.
 SimResult simulate(const AnyType& type, const SimOptions& options);

@@ -99,6 +99,8 @@ std::string StderrCapture::last_lines() const {
 [[gnu::weak]] void catch2_benchmark_symbol() asm(
     "_ZN5Catch10RunContext17benchmarkStartingERKNS_13BenchmarkInfoE");
 [[gnu::weak]] void googletest_symbol() asm("_ZN7testing8UnitTest11GetInstanceEv");
+[[gnu::weak]] void doctest_symbol() asm("_ZN7doctest6detail13ResultBuilder3logEv");
+[[gnu::weak]] void boost_test_symbol() asm("_ZN5boost9unit_test9framework17master_test_suiteEv");
 
 namespace {
 
@@ -106,6 +108,14 @@ std::map<std::string_view, detail::TestFramework>& adapters() {
   static std::map<std::string_view, detail::TestFramework> by_name;
   return by_name;
 }
+
+std::map<std::string_view, void (*)(const std::string&)>& skip_macros() {
+  static std::map<std::string_view, void (*)(const std::string&)> by_name;
+  return by_name;
+}
+
+/// The start of the result of a skipped run; the macro's message follows.
+std::string skip_prefix(std::string_view macro) { return fmt::format("{} ends the run: ", macro); }
 
 /// The start of an assertion failure message; "FILE:LINE\n" follows.
 std::string assertion_prefix(std::string_view framework) {
@@ -145,8 +155,23 @@ void report_assertion(const SimResult& result) {
   }
 }
 
+bool is_skipped(const SimResult& result) {
+  return std::ranges::any_of(skip_macros(), [&](const auto& macro) {
+    return result.sentence.contains(skip_prefix(macro.first));
+  });
+}
+
+void repeat_skip(const SimResult& result) {
+  for (const auto& [macro, repeat] : skip_macros()) {
+    const std::string prefix = skip_prefix(macro);
+    const std::size_t at = result.sentence.find(prefix);
+    if (at != std::string::npos) repeat(result.sentence.substr(at + prefix.size()));
+  }
+}
+
 bool has_framework_without_adapter() {
-  return (&catch2_symbol != nullptr && !adapters().contains(detail::kCatch2)) ||
+  return &doctest_symbol != nullptr || &boost_test_symbol != nullptr ||
+         (&catch2_symbol != nullptr && !adapters().contains(detail::kCatch2)) ||
          (&googletest_symbol != nullptr && !adapters().contains(detail::kGoogleTest));
 }
 
@@ -157,6 +182,15 @@ namespace snowflk::detail {
 bool register_framework(const TestFramework& framework) {
   host::adapters().emplace(framework.name, framework);
   return true;
+}
+
+bool register_skip(std::string_view macro, void (*repeat)(const std::string&)) {
+  host::skip_macros().emplace(macro, repeat);
+  return true;
+}
+
+void skip_run(std::string_view macro, const std::string& message) {
+  sim::abort_worker_run(host::skip_prefix(macro) + message);
 }
 
 bool catch2_has_benchmarks() { return &host::catch2_benchmark_symbol != nullptr; }

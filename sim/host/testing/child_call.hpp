@@ -42,6 +42,11 @@ void intercept_assertions();
 /// that fails at the same line again, as it does while RapidCheck shrinks, gets no second report.
 void report_assertion(const SimResult& result);
 
+/// Whether a macro such as SKIP or RC_PRE ended the run of `result`.
+bool is_skipped(const SimResult& result);
+/// In the caller: if is_skipped(result), executes the same macro, which throws.
+void repeat_skip(const SimResult& result);
+
 /// Whether the program links a test framework without snowflk's adapter for it. Assertions that
 /// fail in a child process would then go unreported.
 bool has_framework_without_adapter();

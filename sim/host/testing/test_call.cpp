@@ -87,6 +87,7 @@ class PropertyWatcher final : public sim::scenario::Watcher {
   void event(const sim::World& world, const sim::StepRecord& record) override {
     for (u32 at = 0; at < world.size(); ++at) {
       nodes_[at] = node_in_view(world, world.host(NodeId{at + 1}), logs_[at]);
+      nodes_[at].is_state_requested = &is_state_requested_;
     }
     const auto failure_message = check_property({.time = std::chrono::nanoseconds{record.at.value},
                                                  .event = record.event.value,
@@ -100,6 +101,7 @@ class PropertyWatcher final : public sim::scenario::Watcher {
   }
   [[nodiscard]] bool should_keep_running() const override { return !violation_; }
   [[nodiscard]] const sim::Finding& violation() const { return violation_; }
+  [[nodiscard]] bool is_state_requested() const { return is_state_requested_; }
 
  private:
   [[nodiscard]] std::optional<std::string> check_property(const RunView& view) const {
@@ -111,6 +113,7 @@ class PropertyWatcher final : public sim::scenario::Watcher {
   std::array<HostLog, sim::kNodesMax> logs_;
   std::array<RunView::Node, sim::kNodesMax> nodes_;
   sim::Finding violation_;
+  bool is_state_requested_ = false;
 };
 
 /// Runs one seed in this process, until the property throws.
@@ -119,6 +122,11 @@ CompletedRun run_with_property(const LoadedScenario& loaded, u64 seed,
   PropertyWatcher watcher{property};
   CompletedRun run = run_timed(loaded, seed, &watcher);
   if (watcher.violation()) run.result.violation = watcher.violation();
+  if (watcher.is_state_requested() && loaded.target.user_type() == nullptr) {
+    run.result.evidence.warnings["no_state"] =
+        "the property calls state<T>(), which is always null, because this world has no state "
+        "machine of yours; call always<T>() or watch<T>() with your replicated type";
+  }
   return run;
 }
 
@@ -257,9 +265,13 @@ SimResult first_failure(const Target& target, const TestCall& call) {
     const std::string& name = call.type->commands()[result.commands.size()].name;
     result.commands.push_back({.name = name, .answered = answered, .without_error = without_error});
   }
-  if (!failed_run && call.property == nullptr) {
+  if (!failed_run) {
     const Evidence& evidence = driver.summary().evidence;
-    if (report_assessment(assess(evidence)) != Exit::pass ||
+    // A property sees one world of many and needs no client, so only its run's warnings count.
+    Evidence warnings_only;
+    warnings_only.warnings = evidence.warnings;
+    const Assessment assessment = assess(call.property == nullptr ? evidence : warnings_only);
+    if (report_assessment(assessment) != Exit::pass ||
         (call.options.strict && !log.warnings.empty())) {
       result.verdict = "inconclusive";
       result.sentence = log.inconclusive.empty() ? log.warnings[0] : log.inconclusive;
@@ -303,7 +315,10 @@ SimResult add_counterexample(const Target& target, const TestCall& call, SimResu
 bool rerun_in_caller(const TestCall& call, const SimResult& search_result) {
   const SimResult source = run_in_child(call, [&](const Target& target) {
     SimResult result;
-    if (const auto run = load_test_scenario(target, call)) result.scenario = text_with_seed(*run);
+    if (const auto run = load_test_scenario(target, call)) {
+      // With several seeds, a swarm must stay a swarm: each seed has its own world.
+      result.scenario = call.seeds ? run->loaded.text : text_with_seed(*run);
+    }
     return result;
   });
   const auto service = call.type == nullptr ? nullptr : typed::make_service(*call.type);
@@ -313,8 +328,9 @@ bool rerun_in_caller(const TestCall& call, const SimResult& search_result) {
   scenario->checked = call.property == nullptr;
   // Catch2's REQUIRE throws an unknown type.
   const bool threw_unknown_exception = search_result.sentence == sim::kUnknownException;
-  const bool repeats_failure =
-      !search_result && (search_result.verdict != "assertion" || threw_unknown_exception);
+  const bool has_crashed = search_result.verdict == "assertion" && !threw_unknown_exception &&
+                           !is_skipped(search_result);
+  const bool repeats_failure = !search_result && !has_crashed;
   const u64 first = call.seeds ? call.seeds->first : scenario->seed;
   try {
     for (u64 seed = first; seed < first + search_result.worlds + (repeats_failure ? 1 : 0);

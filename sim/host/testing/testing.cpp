@@ -116,7 +116,7 @@ SimResult execute(const TestCall& call) {
   }
   const SimResult search_result =
       run_in_child(call, [&](const Target& target) { return first_failure(target, call); });
-  SimResult result = search_result || !has_verdict(search_result)
+  SimResult result = search_result || !has_verdict(search_result) || is_skipped(search_result)
                          ? search_result
                          : with_counterexample(call, search_result);
   for (const std::string& warning : search_result.warnings) warn(warning);
@@ -127,6 +127,7 @@ SimResult execute(const TestCall& call) {
     return make_sim_result("environment",
                            "cannot reload the scenario to check the test framework's assertions");
   }
+  repeat_skip(result);
   return result;
 }
 

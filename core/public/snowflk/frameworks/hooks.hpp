@@ -33,6 +33,20 @@ bool catch2_has_benchmarks();
 [[noreturn]] void fail_run(std::string_view framework, const char* file, int line,
                            const std::string& message);
 
+/// Registers a macro that ends a test or a case without failing it. `repeat` executes that macro in
+/// the calling process, and throws. Returns true, so that it can initialize a variable.
+bool register_skip(std::string_view macro, void (*repeat)(const std::string& message));
+
+/// Exits the child process, so that the caller repeats this macro. Returns in any other process.
+void skip_run(std::string_view macro, const std::string& message);
+
+/// A framework's exception that ends a skipped test, with a base class that always() can catch.
+struct TestSkipped {};
+template <class Exception>
+struct SkipException : Exception, TestSkipped {
+  using Exception::Exception;
+};
+
 /// Called from a catch block. Returns the current exception's message if it recognizes the type.
 using ExceptionTranslator = std::optional<std::string> (*)();
 
