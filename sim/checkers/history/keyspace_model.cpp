@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include <fmt/format.h>
+
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/float_sum.hpp"
@@ -10,10 +12,6 @@
 
 namespace snowflk::sim {
 namespace {
-
-constexpr std::string_view kAnyNumber = ":?\r\n";
-/// Placeholder expiry time, used when the current time is unknown.
-constexpr i64 kUnknownExpiry = 1;
 
 bool is_keyword(std::string_view word, std::string_view lowercase) {
   return kv::equals_ignore_case(as_bytes(word), lowercase);
@@ -88,7 +86,9 @@ class KeyspaceCall {
       return reply_bool(false);
     }
     if (deadline() != 0 && (has_flag("gt") || has_flag("lt"))) {
-      if (!keys_.time() && expiry.ms >= 0) return void(out_ += kAnyNumber);
+      if (!keys_.time() && expiry.ms >= 0) {
+        return reply_range(keys_.move_deadline(words_[1], new_deadline(expiry), has_flag("gt")));
+      }
       if (has_flag("gt") ? expiry_time(expiry) <= deadline() : expiry_time(expiry) >= deadline()) {
         return reply_bool(false);
       }
@@ -98,13 +98,17 @@ class KeyspaceCall {
   }
   void ttl() {
     if (deadline() == 0) return reply::integer(find(0) ? -1 : -2, out_);
-    const auto time = keys_.time();
-    if (!time) return void(out_ += kAnyNumber);
     // TTL and PTTL, the short names, are relative. EXPIRETIME and PEXPIRETIME are absolute.
-    const auto ms =
-        static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : keys_.clock_lead()));
-    reply::integer(
-        static_cast<i64>(is_keyword(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000), out_);
+    const bool is_absolute = words_[0].size() > 4;
+    const auto in_unit = [&](i64 ms) {
+      if (is_keyword(words_[0].substr(0, 1), "p")) return ms;
+      return static_cast<i64>((static_cast<u64>(ms) + 500) / 1000);
+    };
+    if (const auto time = keys_.time()) {
+      return reply::integer(in_unit(deadline() - (is_absolute ? keys_.clock_lead() : *time)), out_);
+    }
+    const IntegerRange ms = keys_.estimate_ttl(deadline(), is_absolute);
+    reply_range({in_unit(ms.min), ms.max == INT64_MAX ? INT64_MAX : in_unit(ms.max)});
   }
 
   void copy() {
@@ -210,7 +214,7 @@ class KeyspaceCall {
     reply::array(command_.key_count(), out_);
     const auto index = keys_.index();
     for (std::size_t at = 0; at < command_.key_count(); ++at) {
-      if (!index) out_ += kAnyNumber;
+      if (!index) reply_range({});
       if (index) reply::integer(static_cast<i64>(2 * *index + (find(at) ? 1 : 0)), out_);
     }
   }
@@ -247,7 +251,7 @@ class KeyspaceCall {
   [[nodiscard]] bool has_changed(std::string_view key, u64 token) const {
     if (token % 2 == 1 && !keys_.find(key)) return true;
     if (keys_.index()) return keys_.has_changed(key, token / 2) || keys_.index() <= token / 2;
-    return command_.recorded == reply::kAborted;
+    return command_.recorded == reply::kAborted || keys_.is_stale(key, static_cast<i64>(token));
   }
 
   [[nodiscard]] std::string value() const { return std::string{find(0).value_or("")}; }
@@ -282,9 +286,18 @@ class KeyspaceCall {
     const i64 from = expiry.is_absolute ? keys_.clock_lead() : keys_.time().value_or(0);
     return from + std::min(expiry.ms, INT64_MAX - from);
   }
+  i64 new_deadline(ExpiryArgument expiry) {
+    if (keys_.time()) return expiry_time(expiry);
+    return keys_.estimate_deadline(expiry.ms, expiry.is_absolute);
+  }
   void set_expiry(ExpiryArgument expiry) {
     if (expiry_time(expiry) <= keys_.time().value_or(0)) return erase(0);
-    keys_.put(words_[1], value(), keys_.time() ? expiry_time(expiry) : kUnknownExpiry);
+    keys_.put(words_[1], value(), new_deadline(expiry));
+  }
+  void reply_range(IntegerRange range) {
+    out_ += ":?";
+    if (range != IntegerRange{}) out_ += fmt::format("{} {}", range.min, range.max);
+    out_ += "\r\n";
   }
   void reply_bool(bool result) { reply::integer(result ? 1 : 0, out_); }
   void fail(std::string_view error) { out_.append("-").append(error).append("\r\n"); }
@@ -363,7 +376,27 @@ void add_subcommands(Command& command, std::vector<std::string_view>& keys) {
   }
 }
 
+/// `range` has the form "min max".
+bool is_in_range(std::optional<i64> number, std::string_view range) {
+  const std::size_t space = range.find(' ');
+  return space != std::string_view::npos && parse_integer(range.substr(0, space)) <= number &&
+         number <= parse_integer(range.substr(space + 1));
+}
+
 }  // namespace
+
+std::vector<WatchToken> watch_conditions(const Command& command) {
+  std::vector<WatchToken> conditions;
+  if (command.verb != Verb::keyspace_command ||
+      kKeyspaceCommandSpecs[command.row].run != &KeyspaceCall::exec) {
+    return conditions;
+  }
+  for (const Words words : subcommands_of(command.words)) {
+    if (!is_keyword(words[0], "unchanged")) continue;
+    conditions.emplace_back(words[1], parse_integer(words[2]).value_or(0));
+  }
+  return conditions;
+}
 
 bool parse_keyspace_command(Command& command) {
   const Words words = command.words;
@@ -406,8 +439,12 @@ bool reply_matches(std::string_view expected, std::string_view recorded) {
     if (common_length == expected.size()) return common_length == recorded.size();
     const std::size_t end = recorded.find_first_not_of("0123456789", common_length);
     if (common_length == 0 || end == common_length || end == std::string_view::npos) return false;
-    if (!expected.substr(common_length - 1).starts_with(kAnyNumber)) return false;
+    if (!expected.substr(common_length - 1).starts_with(":?")) return false;
     expected.remove_prefix(common_length + 1);
+    const std::string_view range = expected.substr(0, expected.find('\r'));
+    const auto number = parse_integer(recorded.substr(common_length, end - common_length));
+    if (!range.empty() && !is_in_range(number, range)) return false;
+    expected.remove_prefix(range.size());
     recorded.remove_prefix(end);
   }
 }

@@ -20,10 +20,16 @@ bool parse_keyspace_command(Command& command);
 bool refuse_bad_arguments(Command& command);
 
 /// Applies any command to `keys` and appends its reply to `out`. An integer that cannot be known
-/// without the Raft log, such as a TTL, is written as the wildcard "?".
+/// without the Raft log, such as a TTL, is written as a wildcard: "?" or "?min max".
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out);
-/// Returns true if `recorded` equals `expected`, where each "?" matches any non-negative integer.
+/// Returns true if `recorded` equals `expected`, where a wildcard matches the non-negative integers
+/// in its range.
 bool reply_matches(std::string_view expected, std::string_view recorded);
+
+/// A key, and a token that WATCH returned for it.
+using WatchToken = std::pair<std::string_view, i64>;
+/// The UNCHANGED preconditions of a transaction. Other commands have none.
+std::vector<WatchToken> watch_conditions(const Command& command);
 
 /// The key hash that WATCH uses. It cannot distinguish keys with equal hashes.
 u64 watch_hash_of(std::string_view key);

@@ -1,61 +1,11 @@
 #include "sim/checkers/history/linear_problem.hpp"
 
+#include <map>
 #include <numeric>
 
-#include "core/base/hash.hpp"
+#include "sim/checkers/history/keyspace_model.hpp"
 
 namespace snowflk::sim {
-namespace {
-
-/// The hash of `value`. Only both ends of a long value and a sample between them are hashed: a
-/// search looks up values at every step. A match is then confirmed by comparing all bytes.
-u64 sampled_hash(std::string_view value) {
-  constexpr std::size_t kPrefixAndSuffixBytes = 64;
-  constexpr std::size_t kSamples = 16;
-  if (value.size() <= 4 * kPrefixAndSuffixBytes) return hash64(as_bytes(value), 0);
-  u64 hash = hash64(as_bytes(value.substr(0, kPrefixAndSuffixBytes)), value.size());
-  const std::size_t stride = (value.size() - 2 * kPrefixAndSuffixBytes) / kSamples;
-  for (std::size_t sample = 0; sample < kSamples; ++sample) {
-    hash = hash64(as_bytes(value.substr(kPrefixAndSuffixBytes + sample * stride, 8)), hash);
-  }
-  return hash64(as_bytes(value.substr(value.size() - kPrefixAndSuffixBytes)), hash);
-}
-
-}  // namespace
-
-ValueTable::ValueTable() : value_end_offsets_{0}, hashes_{0}, slots_(64, 0) {}
-
-std::string_view ValueTable::text(ValueId id) const {
-  SNOWFLK_ASSERT(id != kAbsent);
-  SNOWFLK_ASSERT(id < value_end_offsets_.size());
-  return {arena_.data() + value_end_offsets_[id - 1], arena_.data() + value_end_offsets_[id]};
-}
-
-ValueId ValueTable::intern(std::string_view value) {
-  const u64 hash = sampled_hash(value);
-  const u64 mask = slots_.size() - 1;
-  u64 at = hash & mask;
-  for (; slots_[at] != 0; at = (at + 1) & mask) {
-    if (hashes_[slots_[at]] == hash && text(slots_[at]) == value) return slots_[at];
-  }
-  const ValueId id = size();
-  arena_.insert(arena_.end(), value.begin(), value.end());
-  value_end_offsets_.push_back(arena_.size());
-  hashes_.push_back(hash);
-  slots_[at] = id;
-  if (2 * value_end_offsets_.size() > slots_.size()) grow();
-  return id;
-}
-
-void ValueTable::grow() {
-  slots_.assign(slots_.size() * 4, 0);
-  const u64 mask = slots_.size() - 1;
-  for (u32 id = 1; id < size(); ++id) {
-    u64 at = hashes_[id] & mask;
-    while (slots_[at] != 0) at = (at + 1) & mask;
-    slots_[at] = id;
-  }
-}
 
 std::span<const u32> LinearProblem::partition(std::size_t at) const {
   const u32 begin = at == 0 ? 0 : partition_ends[at - 1];
@@ -145,7 +95,9 @@ class LinearProblemBuilder {
  public:
   explicit LinearProblemBuilder(const History& history) : history_(history) { collect_words(); }
 
-  LinearProblem build() {
+  LinearProblem build(const HistoryRules& rules) {
+    problem_.history = &history_;
+    problem_.expiry_rules = rules.expiry;
     u32 word = 0;
     for (u32 at = 0; at < history_.operations().size(); ++at) {
       const Operation& operation = history_.operations()[at];
@@ -156,6 +108,7 @@ class LinearProblemBuilder {
     for (LinearOperation& operation : problem_.operations) {
       if (!problem_.is_simple && operation.command.keeps_ttl) operation.is_plain_set = false;
     }
+    if (rules.checks_watches) link_watches();
     partition_by_key();
     return std::move(problem_);
   }
@@ -173,10 +126,7 @@ class LinearProblemBuilder {
 
   void add(const Operation& operation, OperationId id, Words words) {
     const auto command = parse_command(words);
-    if (!command) {
-      problem_.skipped += 1;
-      return;
-    }
+    if (!command) return;
     LinearOperation linear;
     linear.command = *command;
     linear.id = id;
@@ -219,15 +169,49 @@ class LinearProblemBuilder {
     expiry.accepts_any_reply = expiry.is_expiry = true;
   }
 
+  /// Finds the WATCH of each precondition of a transaction that may have committed.
+  void link_watches() {
+    std::map<WatchToken, bool> was_returned;
+    for (const LinearOperation& operation : problem_.operations) {
+      if (operation.never_writes) continue;
+      for (const WatchToken& token : watch_conditions(operation.command))
+        was_returned[token] = false;
+    }
+    problem_.watch_tokens.assign(problem_.operation_key_indexes.size(), -1);
+    for (LinearOperation& operation : problem_.operations) {
+      if (!operation.command.has(Command::kWatchesKeys)) continue;
+      std::string_view reply = operation.reply;
+      for (std::size_t key = 0; key < operation.command.key_count(); ++key) {
+        reply.remove_prefix(reply.find(':') + 1);
+        const i64 token = parse_integer(reply.substr(0, reply.find('\r'))).value_or(-1);
+        const auto found = was_returned.find({operation.command.key(key), token});
+        if (found == was_returned.end()) continue;
+        found->second = true;
+        problem_.watch_tokens[operation.first_key_offset + key] = token;
+        operation.has_watch_token = true;
+        operation.never_writes = false;  // It changes the key's metadata.
+      }
+    }
+    for (const LinearOperation& operation : problem_.operations) {
+      if (operation.never_writes || operation.accepts_any_reply) continue;
+      for (const WatchToken& token : watch_conditions(operation.command)) {
+        if (!was_returned[token]) problem_.unwatched_transaction = operation.id;
+      }
+    }
+  }
+
   void partition_by_key() {
     KeyUnionFind key_groups{problem_.key_count + 1};  // one more, for a DBSIZE without any keys
+    bool joins_all_keys = false;
     for (const LinearOperation& operation : problem_.operations) {
       const std::size_t count = operation.command.key_count();
       for (std::size_t key = 1; key < count; ++key) {
         key_groups.join(problem_.key_index(operation, 0), problem_.key_index(operation, key));
       }
-      if (!operation.command.has(Command::kTouchesAllKeys)) continue;
-      for (u32 key = 0; key < problem_.key_count; ++key) key_groups.join(key, problem_.key_count);
+      joins_all_keys = joins_all_keys || operation.command.has(Command::kTouchesAllKeys);
+    }
+    for (u32 key = 0; joins_all_keys && key < problem_.key_count; ++key) {
+      key_groups.join(key, problem_.key_count);
     }
     std::vector<u32> sizes(problem_.key_count + 2, 0);
     std::vector<u32> roots;
@@ -259,8 +243,8 @@ class LinearProblemBuilder {
 
 }  // namespace
 
-LinearProblem make_linear_problem(const History& history) {
-  return LinearProblemBuilder{history}.build();
+LinearProblem make_linear_problem(const History& history, const HistoryRules& rules) {
+  return LinearProblemBuilder{history}.build(rules);
 }
 
 }  // namespace snowflk::sim

@@ -6,44 +6,30 @@
 // object, and DBSIZE merges all keys. The search thus gets many short histories instead of one long
 // one.
 //
-// A history does not include log timestamps, so a key with a TTL may expire at any time. To model
-// this, each command that may set a TTL is followed by a synthetic expiry operation of unknown
-// outcome.
+// A history does not include log timestamps, so the time of an expiry is at best known roughly. To
+// model this, each command that may set a TTL is followed by a synthetic expiry operation of
+// unknown outcome.
 #pragma once
 
 #include <array>
 #include <list>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
 
 #include "sim/base/history.hpp"
+#include "sim/checkers/history/expiry_window.hpp"
 #include "sim/checkers/history/model.hpp"
+#include "sim/checkers/history/value_table.hpp"
 
 namespace snowflk::sim {
 
-/// The id of an interned value. Equal strings have equal ids; zero means no value.
-using ValueId = u32;
-inline constexpr ValueId kAbsent = 0;
-/// Flag set in a key's ValueId during the search if the key has a TTL.
-inline constexpr ValueId kHasExpiryBit = 1U << 31;
-
-/// Interns strings, assigning ids in order of first appearance.
-class ValueTable {
- public:
-  ValueTable();
-  ValueId intern(std::string_view value);
-  /// The result is valid until the next intern(). REQUIRES: id is not kAbsent.
-  [[nodiscard]] std::string_view text(ValueId id) const;
-  [[nodiscard]] u32 size() const { return static_cast<u32>(value_end_offsets_.size()); }
-
- private:
-  void grow();
-  std::vector<char> arena_;
-  std::vector<u64> value_end_offsets_;  // value `id` is arena_[value_end_offsets_[id - 1],
-                                        // value_end_offsets_[id])
-  std::vector<u64> hashes_;             // by value id
-  std::vector<u32> slots_;  // open-addressing hash table of value ids; 0 is an empty slot
+/// Checks for a history that comes without its Raft log. With the log, the simulator has exact
+/// ones.
+struct HistoryRules {
+  ExpiryRules expiry = {};
+  bool checks_watches = false;  // a transaction must abort if a watched key was written
 };
 
 /// How a search treats an operation.
@@ -71,6 +57,7 @@ struct LinearOperation {
   bool is_plain_set = false;       // SET key value, the reply was OK or is unknown
   bool is_plain_get = false;       // GET key, and the reply was a value or nil
   bool never_writes = false;       // a read, or its reply shows that it changed nothing
+  bool has_watch_token = false;    // a WATCH that a transaction relies on
   bool is_expiry = false;          // synthetic key expiry; `id` is the command that set the TTL
   ValueId value = kAbsent;         // the value of a plain set or get
 };
@@ -78,11 +65,18 @@ struct LinearOperation {
 /// All operations of a history, in partitions that can be checked independently. Points into the
 /// history.
 struct LinearProblem {
+  const History* history = nullptr;
+  ExpiryRules expiry_rules;
   std::vector<LinearOperation> operations;  // in the order of invocation
   std::vector<std::string_view> words;      // the words of all commands
   std::vector<u32> operation_key_indexes;   // the interned keys of all commands
   /// Parallel to `operation_key_indexes`: the value that an MSET writes to each key.
   std::vector<ValueId> mset_value_ids;
+  /// Parallel to `operation_key_indexes`, with `checks_watches`: the token that a WATCH returned
+  /// for each key if a transaction relies on it, else -1.
+  std::vector<i64> watch_tokens;
+  /// A transaction that committed with a token that no WATCH returned.
+  std::optional<OperationId> unwatched_transaction;
   u32 key_count = 0;
   ValueTable keys;  // a key's id in this table is its key index + 1
   std::list<std::array<std::string_view, 2>> expiry_words;
@@ -91,7 +85,6 @@ struct LinearProblem {
   ValueTable values;
   std::vector<u32> op_indexes;      // indexes into `operations`, grouped by partition
   std::vector<u32> partition_ends;  // end offset of each partition in `op_indexes`
-  u64 skipped = 0;                  // number of operations that the model does not support
 
   [[nodiscard]] std::size_t partition_count() const { return partition_ends.size(); }
   /// Returns one partition as indexes into `operations`, in invocation order.
@@ -102,6 +95,6 @@ struct LinearProblem {
 };
 
 /// REQUIRES: `history` outlives the problem.
-LinearProblem make_linear_problem(const History& history);
+LinearProblem make_linear_problem(const History& history, const HistoryRules& rules = {});
 
 }  // namespace snowflk::sim

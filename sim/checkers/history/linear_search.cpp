@@ -10,7 +10,7 @@ namespace snowflk::sim {
 
 LinearSearch::LinearSearch(LinearProblem& problem, u64 memo_slots_max)
     : problem_(problem),
-      key_values_(problem.key_count, kAbsent),
+      key_states_(problem.key_count, kAbsent),
       marked_keys_(problem.key_count),
       candidate_key_epochs_(problem.key_count),
       memo_slots_max_(memo_slots_max),
@@ -175,7 +175,6 @@ void LinearSearch::set_up(std::span<const u32> op_indexes,
   }
   link_identical_ops();
   register_hints_.set_up(problem_, op_indexes_, participations_);
-  optional_linearized_.assign(optional_ops_.size(), false);
   repeatable_returns_.clear();
   latest_return_.clear();
   u64 last = 0;
@@ -324,7 +323,7 @@ bool LinearSearch::try_linearize(u32 op_index, u32 round, u32 optional) {
   const bool unchanged = undo_log_.size() == undo_size;
   // An operation of unknown outcome that changes nothing may as well come later or never.
   if (unchanged && optional != kNone) return false;
-  const bool dead_end = !unchanged && is_dead_end(undo_log_.back().before);
+  const bool dead_end = !unchanged && is_dead_end(value_of(undo_log_.back().before));
   const bool is_consumed = participations_[op_index] != Participation::repeatable;
   if (is_consumed) configuration_.linearized.toggle(UINT64_MAX - 1, op_index);
   if (dead_end || (round != kRoundReads && !mark_visited())) {
@@ -342,7 +341,7 @@ bool LinearSearch::try_linearize(u32 op_index, u32 round, u32 optional) {
     unlink_operation(op_index);
     latest_invocation_ = std::max(latest_invocation_, op.invoked);
   } else {
-    optional_linearized_[optional] = is_consumed;
+    toggle_optional(optional);
   }
   return true;
 }
@@ -373,7 +372,7 @@ LinearSearch::StackFrame LinearSearch::undo_last() {
     register_hints_.on_undo(operation(last.op_index));
   }
   if (last.optional != kNone) {
-    optional_linearized_[last.optional] = false;
+    toggle_optional(last.optional);
   } else {
     relink_operation(last.op_index);
   }

@@ -22,6 +22,8 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
+#include "sim/checkers/history/index_set.hpp"
+#include "sim/checkers/history/key_state.hpp"
 #include "sim/checkers/history/linear_problem.hpp"
 #include "sim/checkers/history/register_hints.hpp"
 
@@ -117,14 +119,14 @@ class LinearSearch {
   };
   struct KeyValueChange {
     u32 key_index = 0;
-    ValueId before = kAbsent;
-    ValueId after = kAbsent;
+    KeyState before = kAbsent;
+    KeyState after = kAbsent;
   };
   /// The cached effect of a single-key operation on one value of its key.
   struct Effect {
     u32 operation = kNone;  // index into LinearProblem::operations
-    ValueId before = kAbsent;
-    ValueId after = kAbsent;
+    KeyState before = kAbsent;
+    KeyState after = kAbsent;
     bool reply_matched = false;  // the model's reply matched the recorded one
   };
   /// The cached effect of a multi-key operation, keyed by the fingerprint of all values.
@@ -161,12 +163,18 @@ class LinearSearch {
   void drop_unread_writes();
   void drop_redundant_repeatables();
   void link_identical_ops();
+  void toggle_optional(u32 position);
   void unlink_operation(u32 op_index);
   void relink_operation(u32 op_index);
   [[nodiscard]] bool model_allows(u32 op_index);
   bool apply_multi_key(u32 op_index);
   bool apply_and_check_reply(const LinearOperation& op);
-  void assign(u32 key_index, ValueId value);
+  bool append_and_check_reply(const LinearOperation& op);
+  void expire_if_due(u32 key_index);
+  void record_watch_tokens(const LinearOperation& op);
+  [[nodiscard]] bool sees_overdue_key(const LinearOperation& op) const;
+  void write(u32 key_index, ValueId value, i64 deadline = 0);
+  void assign(u32 key_index, KeyState state);
   void undo_to(std::size_t count, const Configuration& configuration);
   [[nodiscard]] bool mark_visited();
   bool memo_insert(Fingerprint configuration);
@@ -190,6 +198,9 @@ class LinearSearch {
   [[nodiscard]] const LinearOperation& operation(u32 op_index) const {
     return problem_.operations[op_indexes_[op_index]];
   }
+  [[nodiscard]] const Operation& recorded(const LinearOperation& op) const {
+    return problem_.history->operation(op.id);
+  }
 
   LinearProblem& problem_;
   std::span<const u32> op_indexes_;
@@ -198,16 +209,18 @@ class LinearSearch {
   std::vector<u32> call_entries_;    // index in `entries_` of each operation's call
   std::vector<u32> return_entries_;  // index in `entries_` of each operation's return
   std::vector<u32> optional_ops_;    // operations that may be omitted, in invocation order
-  /// Parallel to `optional_ops_`: the previous operation with an identical command.
-  std::vector<u32> previous_identical_;
-  std::vector<bool> optional_linearized_;
+  /// Parallel to `optional_ops_`: the next operation with an identical command.
+  std::vector<u32> next_identical_;
+  /// Indexes into `optional_ops_`: of each group of identical commands, the first unused one.
+  IndexSet available_optional_;
   std::vector<u64> repeatable_returns_;  // return events of the repeatable operations, ascending
   std::vector<u64> latest_return_;  // parallel to `optional_ops_`: running maximum of return events
   /// The effect that each candidate would have before an optional operation is linearized.
   std::vector<CandidateEffect> candidates_;
   std::vector<StackFrame> stack_;
   std::vector<KeyValueChange> undo_log_;
-  std::vector<ValueId> key_values_;  // the value of each key
+  std::vector<KeyState> key_states_;
+  KeyMetadataTable metadata_;
   std::vector<bool> marked_keys_;    // scratch for `drop_unread_writes()`; all false between runs
   std::vector<bool> marked_values_;  // scratch, like `marked_keys_`
   /// Per key: equals `candidate_epoch_` if a candidate uses the key.

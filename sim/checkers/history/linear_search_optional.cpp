@@ -96,8 +96,10 @@ void LinearSearch::drop_redundant_repeatables() {
 void LinearSearch::link_identical_ops() {
   std::vector<CommandSortKey> keys;
   keys.reserve(optional_ops_.size());
-  previous_identical_.assign(optional_ops_.size(), kNone);
+  next_identical_.assign(optional_ops_.size(), kNone);
+  available_optional_.reset(static_cast<u32>(optional_ops_.size()));
   for (u32 position = 0; position < optional_ops_.size(); ++position) {
+    available_optional_.toggle(position);
     if (participations_[optional_ops_[position]] == Participation::repeatable) {
       continue;  // A repeatable operation is never used up, so it needs no ordering.
     }
@@ -108,12 +110,20 @@ void LinearSearch::link_identical_ops() {
     const Words before = operation(optional_ops_[keys[at - 1].position]).command.words;
     const Words words = operation(optional_ops_[keys[at].position]).command.words;
     if (std::ranges::equal(before, words)) {
-      previous_identical_[keys[at].position] = keys[at - 1].position;
+      next_identical_[keys[at - 1].position] = keys[at].position;
+      available_optional_.toggle(keys[at].position);
     }
   }
 }
 
 // ---- In the search ---------------------------------------------------------------------------
+
+/// Uses up the operation at `position` in `optional_ops_`, or undoes that.
+void LinearSearch::toggle_optional(u32 position) {
+  if (participations_[optional_ops_[position]] == Participation::repeatable) return;
+  available_optional_.toggle(position);
+  if (next_identical_[position] != kNone) available_optional_.toggle(next_identical_[position]);
+}
 
 LinearSearch::CandidateEffect LinearSearch::preview_effect(u32 op_index) {
   const std::size_t undo_size = undo_log_.size();
@@ -121,7 +131,7 @@ LinearSearch::CandidateEffect LinearSearch::preview_effect(u32 op_index) {
   CandidateEffect effect{.op_index = op_index, .model_allows = model_allows(op_index), .result = 0};
   for (std::size_t at = undo_size; at < undo_log_.size(); ++at) {
     const u32 key_index = undo_log_[at].key_index;
-    effect.result += mix64(u64{key_index} << 32 | key_values_[key_index]);
+    effect.result += mix64(u64{key_index} << 32 ^ key_states_[key_index]);
   }
   undo_to(undo_size, before);
   return effect;
@@ -176,16 +186,12 @@ bool LinearSearch::try_next_optional(u32 from, u32 earliest_return) {
   if (no_effect_streak_max_ != kUnboundedPass) preview_candidates(earliest_return);
   const auto remaining = std::ranges::lower_bound(latest_return_, latest_invocation_);
   from = std::max(from, static_cast<u32>(remaining - latest_return_.begin()));
-  for (u32 position = from; position < optional_ops_.size(); ++position) {
+  for (u32 position = available_optional_.next(from); position < optional_ops_.size();
+       position = available_optional_.next(position + 1)) {
     if (operation(optional_ops_[position]).invoked > entries_[earliest_return].event) return false;
-    if (optional_linearized_[position]) continue;
     const bool is_repeatable =
         participations_[optional_ops_[position]] == Participation::repeatable;
     if (is_repeatable && operation(optional_ops_[position]).returned < latest_invocation_) continue;
-    if (previous_identical_[position] != kNone &&
-        !optional_linearized_[previous_identical_[position]]) {
-      continue;
-    }
     if (no_effect_streak_max_ != kUnboundedPass &&
         !shares_key_with_candidate(optional_ops_[position])) {
       continue;

@@ -101,14 +101,16 @@ class KeySearch {
 
 }  // namespace
 
-LinearVerdict check_linearizable(const History& history, const LinearLimits& limits) {
+LinearVerdict check_linearizable(const History& history, const LinearLimits& limits,
+                                 const HistoryRules& rules) {
   const std::optional<MergedCalls> merged = merge_calls(history);
   const History& plain = merged ? merged->history : history;
-  LinearProblem problem = make_linear_problem(plain);
+  LinearProblem problem = make_linear_problem(plain, rules);
   LinearSearch search{problem, limits.memo_slots_max};
   LinearVerdict verdict;
   verdict.partitions = problem.partition_count();
-  verdict.skipped = problem.skipped;
+  verdict.unwatched_transaction = problem.unwatched_transaction;
+  verdict.has_expiry = !problem.expiry_words.empty();
   if (merged && merged->conflicting_attempts) {
     verdict.linearizability = Linearizability::not_linearizable;
     verdict.operations = {merged->conflicting_attempts->first,
@@ -157,8 +159,9 @@ u64 stall_limit_for(bool in_counterexample, const LinearVerdict& verdict,
 
 std::vector<KeyLinearization> longest_linearizations(const History& history,
                                                      const LinearVerdict& verdict,
-                                                     const LinearLimits& limits) {
-  LinearProblem problem = make_linear_problem(history);
+                                                     const LinearLimits& limits,
+                                                     const HistoryRules& rules) {
+  LinearProblem problem = make_linear_problem(history, rules);
   LinearSearch search{problem, limits.memo_slots_max};
   u64 counterexample_end = 0;  // last return in the counterexample; no linearization gets past it
   for (const OperationId id : verdict.operations) {

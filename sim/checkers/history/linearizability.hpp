@@ -5,9 +5,9 @@
 // for any system whose commands are in sim/checkers/history/model.hpp. The definition is Herlihy
 // and Wing's: a pending operation may or may not have taken effect.
 //
-// It does not verify commands that the model lacks, replies that were not recorded, when keys
-// expire, or that a WATCH conflict aborts its transaction. The problem is NP-complete, so the
-// verdict is `undecided` if the step budget runs out.
+// It does not verify commands that the model lacks or replies that were not recorded. HistoryRules
+// says whether it verifies when keys expire, and that a WATCH conflict aborts its transaction. The
+// problem is NP-complete, so the verdict is `undecided` if the step budget runs out.
 #pragma once
 
 #include <optional>
@@ -36,11 +36,13 @@ struct LinearVerdict {
   u64 steps = 0;                        // search steps spent on the verdict
   u64 explain_steps = 0;                // search steps spent minimizing the counterexample
   u64 partitions = 0;
-  u64 skipped = 0;  // number of operations that the model does not support
+  std::optional<OperationId> unwatched_transaction;  // see LinearProblem
+  bool has_expiry = false;                           // some command may set a TTL
 };
 
 /// Checks `history`, and minimizes a counterexample if it is not linearizable.
-LinearVerdict check_linearizable(const History& history, const LinearLimits& limits = {});
+LinearVerdict check_linearizable(const History& history, const LinearLimits& limits = {},
+                                 const HistoryRules& rules = {});
 
 /// The longest partial linearization of one key. Keys linked by a multi-key command count as one.
 struct KeyLinearization {
@@ -56,11 +58,12 @@ struct KeyLinearization {
 };
 
 /// Returns the longest partial linearization of each key. This repeats the search, at about the
-/// same cost. REQUIRES: `verdict` was computed from `history` and `limits`, and `history` has no
+/// same cost. REQUIRES: `verdict` was computed from the other arguments, and `history` has no
 /// SNOWFLK.CALL.
 std::vector<KeyLinearization> longest_linearizations(const History& history,
                                                      const LinearVerdict& verdict,
-                                                     const LinearLimits& limits = {});
+                                                     const LinearLimits& limits = {},
+                                                     const HistoryRules& rules = {});
 
 /// Formats a time for error messages: "0.104 s".
 std::string instant_text(Instant at);

@@ -115,7 +115,7 @@ void array(std::size_t count, std::string& out);
 }  // namespace reply
 
 /// The values of one command's keys, addressed by the key's number within the command. What find()
-/// returns need only be valid until the next put() or erase().
+/// returns need only be valid until the next call.
 template <class S>
 concept CommandState = requires(S state, std::size_t at, std::string_view value) {
   { state.find(at) } -> std::same_as<std::optional<std::string_view>>;
@@ -300,6 +300,13 @@ void run(const Command& command, S& state, std::string& out) {
   }
 }
 
+/// Both ends are included.
+struct IntegerRange {
+  i64 min = 0;
+  i64 max = INT64_MAX;
+  friend auto operator<=>(const IntegerRange&, const IntegerRange&) = default;
+};
+
 /// The model's view of all keys. deadline() is a key's expiry time, or 0 if it has none. time() and
 /// index() are nullopt for a checker that cannot see the Raft log.
 class ModelKeyspace {
@@ -317,6 +324,22 @@ class ModelKeyspace {
   [[nodiscard]] virtual std::optional<u64> index() const { return std::nullopt; }
   /// Returns true if WATCH considers `key` modified after the log entry at `index`.
   [[nodiscard]] virtual bool has_changed(std::string_view /*key*/, u64 /*index*/) const {
+    return false;
+  }
+
+  // The next four methods stand in for time() and index() if those are unknown.
+  /// Returns a deadline for put() that represents a TTL, or a Unix time if `is_absolute`.
+  virtual i64 estimate_deadline(i64 /*ms*/, bool /*is_absolute*/) { return 1; }
+  /// The values that PTTL may return for a deadline, or PEXPIRETIME if `is_absolute`.
+  [[nodiscard]] virtual IntegerRange estimate_ttl(i64 /*deadline*/, bool /*is_absolute*/) const {
+    return {};
+  }
+  /// Gives `key` the later or the earlier of two deadlines. Returns EXPIRE's possible replies.
+  virtual IntegerRange move_deadline(std::string_view /*key*/, i64 /*deadline*/, bool /*later*/) {
+    return {};
+  }
+  /// Returns true if `key` was certainly written after WATCH returned `token`.
+  [[nodiscard]] virtual bool is_stale(std::string_view /*key*/, i64 /*token*/) const {
     return false;
   }
 

@@ -33,6 +33,7 @@ class HistoryBuilder {
     ok(id, reply);
     return id;
   }
+  void wait(i64 ms) { now_ms_ += ms; }
   [[nodiscard]] const History& history() const { return history_; }
 
   static std::string resp(std::string_view reply) {
