@@ -26,6 +26,9 @@ SNOWFLK_ENUM(
     porcupine  // Porcupine's key-value logs: {:process 0, :type :invoke, :f :put, :key "x", ...}
 );
 
+/// The `f` of an NDJSON nemesis event which says that the servers' clocks may be arbitrarily wrong.
+inline constexpr std::string_view kClockFaultsEvent = "clock-faults";
+
 /// Counts the lines that hold no client event, such as unrelated log messages. Blank lines and
 /// Jepsen nemesis events are not counted.
 struct SkippedLines {
@@ -42,6 +45,7 @@ struct InputWarning {
     missing_value,
     missing_reply,
     missing_key,
+    key_type,
     changed_value,
     ignored_field,
     ignored_text,
@@ -59,6 +63,11 @@ struct InputWarning {
 struct ReadDiagnostics {
   SkippedLines skipped;
   std::vector<InputWarning> warnings;  // at most one of each kind
+  bool has_all_times = true;           // every invocation and every `ok` has a time
+  /// An `ok` has an earlier time than an event above it, so the times order more operations than
+  /// the lines do.
+  bool has_late_completion = false;
+  bool has_clock_faults = false;  // the history has the nemesis event kClockFaultsEvent
 
   void warn(InputWarning::Kind kind, u64 line, std::string what);
 };
@@ -69,7 +78,9 @@ std::expected<History, InputError> read_history(std::string_view text,
 std::expected<History, InputError> read_history(std::string_view text);
 
 /// Formats `history`, or returns an error that names an operation the format cannot express.
+/// `has_clock_faults` is recorded if the history sets a TTL.
 std::expected<std::string, std::string> write_history(const History& history,
-                                                      HistoryFormat file_format);
+                                                      HistoryFormat file_format,
+                                                      bool has_clock_faults = false);
 
 }  // namespace snowflk::sim

@@ -8,6 +8,7 @@
 #include "sim/checkers/history/history_text.hpp"
 #include "sim/checkers/history/linearizability.hpp"
 #include "sim/checkers/history/model.hpp"
+#include "sim/checkers/history/sessions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -291,9 +292,20 @@ std::expected<std::string, std::string> write_edn(const History& history,
 }  // namespace
 
 std::expected<std::string, std::string> write_history(const History& history,
-                                                      HistoryFormat file_format) {
+                                                      HistoryFormat file_format,
+                                                      bool has_clock_faults) {
   if (file_format != HistoryFormat::ndjson) return write_edn(history, file_format);
   std::string out;
+  std::vector<std::string_view> words;
+  const auto may_set_expiry = [&](const Operation& operation) {
+    history.words(operation, words);
+    const auto command = parse_command(without_session_prefix(words));
+    return command && command->has(Command::kMaySetExpiry);
+  };
+  if (has_clock_faults && std::ranges::any_of(history.operations(), may_set_expiry)) {
+    out =
+        fmt::format(R"({{"process":"nemesis","type":"info","f":"{}"}})", kClockFaultsEvent) + '\n';
+  }
   for (const HistoryFileEvent& file_event : ordered_events(history)) {
     write_ndjson_event(history, file_event, out);
   }

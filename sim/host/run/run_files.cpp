@@ -87,8 +87,9 @@ class HistoryFile final : public RunFile {
  public:
   explicit HistoryFile(const std::string& path) : RunFile(path, FileWriteMode::atomic) {}
   void ended(const sim::World& world) override {
-    // Only the NDJSON format can express every command.
-    buffer() += *sim::write_history(world.history(), sim::HistoryFormat::ndjson);
+    // Only the NDJSON format can express every command. Simulated clocks drift and jump.
+    buffer() += *sim::write_history(world.history(), sim::HistoryFormat::ndjson,
+                                    /*has_clock_faults=*/true);
   }
 };
 

@@ -10,7 +10,7 @@
 #include "core/trace/json.hpp"
 #include "sim/checkers/history/history_text.hpp"
 #include "sim/checkers/history/linearizability.hpp"
-#include "sim/checkers/history/read/initial_values.hpp"
+#include "sim/checkers/history/read/derived_history.hpp"
 #include "sim/checkers/history/sessions.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/command_log.hpp"

@@ -14,8 +14,10 @@
 
 namespace snowflk::sim {
 
+SNOWFLK_ENUM(EdnKind, nil, boolean, number, string, keyword, symbol, sequence, set, map);
+
 struct Edn {
-  enum class Kind : u8 { nil, boolean, number, string, keyword, symbol, sequence, set, map };
+  using Kind = EdnKind;
   Kind kind = Kind::nil;
   std::string text = {};  // a scalar's text; keywords omit the colon
   /// The elements of a sequence or set, or alternating keys and values for a map.

@@ -21,11 +21,14 @@ bool is_scalar(const Edn& edn) {
 
 bool is_pair(const Edn& edn) { return edn.kind == Edn::Kind::sequence && edn.items.size() == 2; }
 
-/// nil means no value; numbers, strings and symbols become their text.
-std::expected<std::optional<std::string>, std::string> scalar_of(const Edn& edn) {
+/// nil means no value. What is appended is text, whatever its type.
+std::expected<std::optional<std::string>, std::string> scalar_of(const Edn& edn,
+                                                                 const ParsedEvent& event,
+                                                                 HistoryEvents& events) {
   if (edn.kind == Edn::Kind::nil) return std::nullopt;
   if (!is_scalar(edn)) return std::unexpected("expected nil, a number or a string as a value");
-  return edn.text;
+  const bool is_ignored = event.type == EventType::fail || event.type == EventType::info;
+  return is_ignored || event.f == "append" ? edn.text : events.value_text(edn);
 }
 
 /// Whether the value is the [old new] of a cas.
@@ -39,7 +42,7 @@ bool is_key_value_pair(const Edn& value, const ParsedEvent& event) {
 }
 
 /// Parses a transaction's micro-operations, such as [[:w x 1] [:r y nil]].
-ParseStatus parse_txn_steps(const Edn& steps, ParsedEvent& event) {
+ParseStatus parse_txn_steps(const Edn& steps, ParsedEvent& event, HistoryEvents& events) {
   const auto parse_error = [] {
     return std::unexpected("expected [[:r key value] [:w key value] ...] as :value of txn");
   };
@@ -47,28 +50,29 @@ ParseStatus parse_txn_steps(const Edn& steps, ParsedEvent& event) {
   for (const Edn& step : steps.items) {
     if (step.kind != Edn::Kind::sequence || step.items.size() != 3) return parse_error();
     const std::string& kind = step.items[0].text;
-    const auto value = scalar_of(step.items[2]);
+    const auto value = scalar_of(step.items[2], event, events);
     const bool writes = kind == "w" || kind == "write";
     const bool reads = kind == "r" || kind == "read";
     if ((!writes && !reads) || !is_scalar(step.items[1]) || !value) return parse_error();
-    event.steps.push_back({.writes = writes, .key = step.items[1].text, .value = *value});
+    event.steps.push_back(
+        {.writes = writes, .key = events.key_text(step.items[1], event.line), .value = *value});
   }
   return {};
 }
 
 /// Sets `value` and `old_value` of `event`, and its key if the value is [key value].
-ParseStatus set_value(const Edn& raw_value, ParsedEvent& event) {
+ParseStatus set_value(const Edn& raw_value, ParsedEvent& event, HistoryEvents& events) {
   const bool has_embedded_key =
       !is_cas_pair(raw_value, event) && is_key_value_pair(raw_value, event);
   if (has_embedded_key) {
-    event.key = raw_value.items[0].text;
+    event.key = events.key_text(raw_value.items[0], event.line);
     event.has_key = true;
   }
   const Edn& value = has_embedded_key ? raw_value.items[1] : raw_value;
-  if (event.f == "txn") return parse_txn_steps(value, event);
+  if (event.f == "txn") return parse_txn_steps(value, event, events);
   if (is_cas_pair(value, event)) {
-    const auto old_value = scalar_of(value.items[0]);
-    const auto new_value = scalar_of(value.items[1]);
+    const auto old_value = scalar_of(value.items[0], event, events);
+    const auto new_value = scalar_of(value.items[1], event, events);
     if (!old_value || !new_value) return std::unexpected("expected [old new] as :value of cas");
     event.old_value = *old_value;
     event.value = *new_value;
@@ -79,7 +83,7 @@ ParseStatus set_value(const Edn& raw_value, ParsedEvent& event) {
   }
   // Some clients complete a successful cas with the value `true`.
   if (event.f == "cas" && value.text == "true") return {};
-  const auto scalar = scalar_of(value);
+  const auto scalar = scalar_of(value, event, events);
   if (!scalar) return std::unexpected(scalar.error());
   event.value = *scalar;
   return {};
@@ -112,12 +116,12 @@ void set_event_time(const Edn* time, ParsedEvent& event, ReadDiagnostics& diagno
 
 }  // namespace
 
-ParseStatus set_event_value(const Edn& value, ParsedEvent& event) {
+ParseStatus set_event_value(const Edn& value, ParsedEvent& event, HistoryEvents& events) {
   event.has_value = true;
   // A failed or unknown operation needs no value, and Jepsen sometimes gives it a different one.
   const bool is_needed = event.type == EventType::invoke || event.type == EventType::ok;
   if (!is_needed && event.f == "txn") return {};
-  const ParseStatus parse_status = set_value(value, event);
+  const ParseStatus parse_status = set_value(value, event, events);
   return is_needed ? parse_status : ParseStatus{};
 }
 
@@ -129,15 +133,20 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   }
   const Edn* type = edn.find("type");
   const Edn* process = edn.find("process");
-  if (process != nullptr && process->kind == Edn::Kind::keyword) {
-    events.skip_named_process(process->text, type != nullptr && type->text == "invoke", edn.line);
-    return {};
+  const Edn* f = edn.find("f");
+  std::optional<i64> number = number_of(process);
+  if (process != nullptr &&
+      (process->kind == Edn::Kind::keyword || process->kind == Edn::Kind::string)) {
+    if (process->text == "nemesis" || f == nullptr || !is_client_function(f->text)) {
+      events.skip_named_process(process->text, type == nullptr || type->text == "info", edn.line);
+      return {};
+    }
+    number = events.named_process(process->text);
   }
-  const std::optional<i64> number = number_of(process);
-  if (!number || *number < 0) return std::unexpected("expected a whole number as :process");
+  if (!number || *number < 0)
+    return std::unexpected("expected a whole number or a name as :process");
   const auto parsed = type != nullptr ? parse_event_type(type->text) : std::nullopt;
   if (!parsed) return std::unexpected("expected :invoke, :ok, :fail or :info as :type");
-  const Edn* f = edn.find("f");
   if (f == nullptr || !is_scalar(*f)) {
     return std::unexpected("expected an operation such as :read or :write as :f");
   }
@@ -150,11 +159,11 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   event.key = kRegisterKey;
   if (const Edn* key = edn.find("key"); key != nullptr) {
     if (!is_scalar(*key)) return std::unexpected("expected a string or a number as :key");
-    event.key = key->text;
+    event.key = events.key_text(*key, event.line);
     event.has_key = true;
   }
   if (const Edn* value = edn.find("value"); value != nullptr) {
-    if (const ParseStatus parse_status = set_event_value(*value, event); !parse_status) {
+    if (const ParseStatus parse_status = set_event_value(*value, event, events); !parse_status) {
       return parse_status;
     }
   }

@@ -61,17 +61,42 @@ const ParsedEvent* HistoryEvents::invocation(u64 process) const {
   return found == pending_by_process_.end() ? nullptr : &found->second.invocation;
 }
 
-void HistoryEvents::skip_named_process(std::string_view name, bool is_invoke, u64 line) {
+void HistoryEvents::skip_named_process(std::string_view name, bool is_info, u64 line) {
   if (name == "nemesis") return;
   diagnostics_.skipped.add(line);
-  if (!is_invoke) return;
+  if (is_info) return;
   diagnostics_.warn(
       InputWarning::Kind::ignored_process, line,
-      fmt::format("the operation of :{} is not checked; a client's process must be a number",
-                  name.substr(0, 40)));
+      fmt::format("the operation of :{} is unknown, so it is not checked", name.substr(0, 40)));
+}
+
+u64 HistoryEvents::named_process(const std::string& name) {
+  return process_numbers_.emplace(name, kSyntheticProcessBase + process_numbers_.size())
+      .first->second;
+}
+
+std::string HistoryEvents::key_text(const Edn& key, u64 line) {
+  if (key_types_.has_other_type(key)) {
+    diagnostics_.warn(
+        InputWarning::Kind::key_type, line,
+        fmt::format("the key {} is a {} here but not above; both are checked as one key",
+                    key.text.substr(0, 40), name_of(key.kind)));
+  }
+  return key.text;
+}
+
+std::string HistoryEvents::value_text(const Edn& value) {
+  if (!value_types_.has_other_type(value)) return value.text;
+  return fmt::format("{} (a {})", value.text, name_of(value.kind));
 }
 
 void HistoryEvents::record_time(const ParsedEvent& event) {
+  if (!event.has_time && (event.type == EventType::invoke || event.type == EventType::ok)) {
+    diagnostics_.has_all_times = false;
+  }
+  if (event.has_time && event.type == EventType::ok && event.at.value < latest_timestamp_.time) {
+    diagnostics_.has_late_completion = true;
+  }
   if (event.has_time && (latest_timestamp_.line == 0 || event.at.value >= latest_timestamp_.time)) {
     latest_timestamp_ = {.time = event.at.value, .line = event.line};
   }
@@ -266,6 +291,12 @@ ParseStatus check_completion(const ParsedEvent& call, const ParsedEvent& end,
 }
 
 }  // namespace
+
+bool is_client_function(std::string_view f) {
+  static constexpr std::string_view kFunctions[] = {"read",    "write", "cas", "txn",   "acquire",
+                                                    "release", "get",   "put", "append"};
+  return std::ranges::find(kFunctions, f) != std::end(kFunctions);
+}
 
 ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events) {
   const bool is_ok = event.type == EventType::ok;

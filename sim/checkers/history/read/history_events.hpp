@@ -14,6 +14,7 @@
 #include "sim/checkers/history/history_text.hpp"
 #include "sim/checkers/history/read/edn.hpp"
 #include "sim/checkers/history/read/field_names.hpp"
+#include "sim/checkers/history/read/scalar_types.hpp"
 
 namespace snowflk::sim {
 
@@ -61,8 +62,14 @@ class HistoryEvents {
   [[nodiscard]] std::optional<OperationId> pending_operation(u64 process) const;
   /// The invocation event of the process's pending operation, or null.
   [[nodiscard]] const ParsedEvent* invocation(u64 process) const;
-  /// Skips an event whose process is the keyword `name`.
-  void skip_named_process(std::string_view name, bool is_invoke, u64 line);
+  /// Skips an event of the process `name` that is not a known client operation.
+  void skip_named_process(std::string_view name, bool is_info, u64 line);
+  /// The number of the client whose process is the keyword or string `name`.
+  u64 named_process(const std::string& name);
+  /// The text of a key. Warns if the history also has that text with another type.
+  std::string key_text(const Edn& key, u64 line);
+  /// The text of a value, which differs from that of any value of another type.
+  std::string value_text(const Edn& value);
   ReadDiagnostics& diagnostics() { return diagnostics_; }
   [[nodiscard]] const History& history() const { return history_; }
   History take() { return std::move(history_); }
@@ -83,20 +90,28 @@ class HistoryEvents {
   ReadDiagnostics& diagnostics_;
   History history_;
   std::map<u64, PendingOperation> pending_by_process_;  // by process
+  std::map<std::string, u64> process_numbers_;
+  ScalarTypes key_types_;
+  ScalarTypes value_types_;
   Timestamp latest_timestamp_;
   u64 last_keyed_op_line_ = 0;    // line of the last register operation with a key
   u64 last_keyless_op_line_ = 0;  // line of the last register operation without a key
 };
 
+/// Whether `f` is an operation of a register, a mutex or a key-value log.
+bool is_client_function(std::string_view f);
 /// Adds the event, or returns an error message.
 ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events);
+
+/// Processes that have no number in the file get one from here on.
+inline constexpr u64 kSyntheticProcessBase = 1'000'000'000;
 
 /// The key of a register without a name.
 inline constexpr std::string_view kRegisterKey = "register";
 
 /// Sets the value of `event`, and its key if the value is [key value]. REQUIRES: its type, `f` and
 /// key are set.
-ParseStatus set_event_value(const Edn& value, ParsedEvent& event);
+ParseStatus set_event_value(const Edn& value, ParsedEvent& event, HistoryEvents& events);
 /// Adds the event {:process ...}, or returns an error message.
 ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events);
 

@@ -80,9 +80,12 @@ bool write_reply(const Json& json, std::string& out) {
 /// Converts JSON to EDN. kJsonDepthMax bounds the recursion.
 Edn edn_of(const Json& json) {
   if (json.is_null()) return {};
-  if (const auto text = json_to_string(json)) return {.kind = Edn::Kind::string, .text = *text};
+  const bool is_number = json.is_number() || high_precision_number_text(json);
+  const auto text = json_to_string(json);
+  if (is_number) return {.kind = Edn::Kind::number, .text = text ? *text : json.dump()};
+  if (text) return {.kind = Edn::Kind::string, .text = *text};
   if (json.is_object()) return {.kind = Edn::Kind::map};
-  if (!json.is_array()) return {.kind = Edn::Kind::symbol, .text = json.dump()};
+  if (!json.is_array()) return {.kind = Edn::Kind::boolean, .text = json.dump()};
   Edn list{.kind = Edn::Kind::sequence};
   for (const Json& item : json) list.items.push_back(edn_of(item));
   return list;
@@ -110,8 +113,9 @@ ParseStatus add_jepsen_json_event(const Json& json, ParsedEvent event, HistoryEv
   event.has_key = json.contains("key");
   event.key = event.has_key ? json_to_string(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
+  if (event.has_key) event.key = events.key_text(edn_of(json["key"]), event.line);
   if (json.contains("value")) {
-    if (const ParseStatus parse_status = set_event_value(edn_of(json["value"]), event);
+    if (const ParseStatus parse_status = set_event_value(edn_of(json["value"]), event, events);
         !parse_status) {
       return parse_status;
     }
@@ -196,12 +200,17 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
 ParseStatus add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& events) {
   if (!json.is_object()) return std::unexpected("expected a JSON object, one event per line");
   const Json process = json.value("process", Json{});
-  if (process == "nemesis") return {};
-  if (!process.is_number_unsigned()) {
-    return std::unexpected("expected a whole number as \"process\"");
+  const Json f = json.value("f", Json{});
+  if (process == "nemesis") {
+    if (f == std::string{kClockFaultsEvent}) events.diagnostics().has_clock_faults = true;
+    return {};
+  }
+  if (!process.is_number_unsigned() && !process.is_string()) {
+    return std::unexpected("expected a whole number or a name as \"process\"");
   }
   ParsedEvent event;
-  event.process = process.get<u64>();
+  event.process =
+      process.is_string() ? events.named_process(process.get<std::string>()) : process.get<u64>();
   const Json type = json.value("type", Json{});
   const auto parsed = type.is_string() ? parse_event_type(type.get<std::string>()) : std::nullopt;
   if (!parsed) return std::unexpected("expected invoke, ok, fail or info as \"type\"");
@@ -213,7 +222,6 @@ ParseStatus add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& ev
   event.at = Instant{time.get<i64>()};
   event.has_time = json.contains("time");
   event.line = line;
-  const Json f = json.value("f", Json{});
   if (!f.is_string()) return std::unexpected("expected the name of a command as \"f\"");
   event.f = f.get<std::string>();
   return is_jepsen_event(json, event.f) ? add_jepsen_json_event(json, event, events)
@@ -281,6 +289,8 @@ ParseStatus parse_operation(const Json& json, ParsedEvent& call, ParsedEvent& en
     // Go's omitempty writes {} for an empty value.
     end.ignored_fields = output.is_object() ? fields_except(output, {"Value"}) : IgnoredFields{};
     end.has_value = output.contains("Value") || end.ignored_fields.names.empty();
+  } else if (output.contains("Value")) {
+    end.value = json_to_string(output["Value"]);  // The model has no such result, so it may warn.
   }
   if (end.at < call.at) return std::unexpected("expected a \"Return\" that is not before \"Call\"");
   return {};
@@ -333,7 +343,6 @@ std::expected<History, InputError> read_operations(const Json& array, std::span<
   for (const OperationEvent& event : order) {
     ParsedEvent& parsed_event = (event.is_return ? completions : invocations)[event.operation];
     if (!event.is_return && events.pending_operation(parsed_event.process)) {
-      constexpr u64 kSyntheticProcessBase = 1'000'000'000;
       parsed_event.process = completions[event.operation].process =
           kSyntheticProcessBase + event.operation;
     }

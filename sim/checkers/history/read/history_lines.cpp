@@ -31,6 +31,10 @@ bool is_process_number(std::string_view word) {
   return !word.empty() && word.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+bool is_process_name(std::string_view word) {
+  return word.starts_with(':') || word.starts_with('"');
+}
+
 bool is_type_keyword(std::string_view word) {
   return word.starts_with(':') && parse_event_type(word.substr(1));
 }
@@ -52,8 +56,11 @@ std::string_view find_event_in_line(std::string_view line) {
     const std::string_view type = take_word(rest);
     if (type.empty()) return {};
     if (is_type_keyword(type)) {
-      const bool has_process = is_process_number(process) || process == ":nemesis";
-      return has_process && take_word(rest).starts_with(':') ? line : std::string_view{};
+      const std::string_view f = take_word(rest);
+      if (!f.starts_with(':')) return {};
+      const bool has_process = is_process_number(process) || process == ":nemesis" ||
+                               (is_process_name(process) && is_client_function(f.substr(1)));
+      return has_process ? line : std::string_view{};
     }
     take_word(line);
   }
@@ -112,17 +119,20 @@ class LineReader {
   ParseStatus parse_event_line(std::string_view text, u64 line_number) {
     const std::string_view process = take_word(text);
     const std::string_view type = take_word(text);
-    if (process.starts_with(':')) {
-      events_.skip_named_process(process.substr(1), type == ":invoke", line_number);
-      in_error_text_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
+    const std::string_view f = take_word(text);
+    const bool is_client = f.starts_with(':') && is_client_function(f.substr(1));
+    if (process == ":nemesis" || (process.starts_with(':') && !is_client)) {
+      events_.skip_named_process(process.substr(1), type == ":info", line_number);
+      in_error_text_ = std::ranges::count(text, '\t') > 1;  // a value and an error
       return {};
     }
     if (parse_event_type(type)) {
       return std::unexpected("expected a colon before the type of the event");
     }
-    if (!is_process_number(process)) return std::unexpected("expected a process number");
+    if (!is_process_number(process) && !is_process_name(process)) {
+      return std::unexpected("expected a process number");
+    }
     if (!is_type_keyword(type)) return std::unexpected("expected :invoke, :ok, :fail or :info");
-    const std::string_view f = take_word(text);
     if (f.empty()) {
       return std::unexpected("expected an operation such as :read or :write after the event type");
     }

@@ -59,7 +59,10 @@ TEST_CASE("EDN events are never misread silently") {
       {write + edn_call("read", ":time 10", ":value 1 :time 20"),
        "warning 4: this event has an earlier time than line 2"},
       {edn_call("read", ":time 1.5", ":value nil"), "warning 1: :time is ignored"},
-      {write + "{:process :c1 :type :invoke :f :read}", "warning 3: the operation of :c1"},
+      {write + "{:process :c1 :type :invoke :f :pop}", "warning 3: the operation of :c1"},
+      {write + "{:process :clock :type :info :f :bump}", "linearizable"},
+      {edn_call("write", ":value [1 1]", "") + edn_call("read", R"(:key "1")", ":value 1"),
+       "warning 3: the key 1 is a string here"},
       {"0 :invoke :write key 1", "warning 1: the text after the value is ignored: 1"},
       {"0 :invoke :read\n0 :ok :read", "warning 2: this read has no value"},
       {edn_call("read", "", ":value nil :value 1"), "error 2: expected one :value"},
@@ -117,9 +120,51 @@ TEST_CASE("Porcupine operations are never misread silently") {
       {operation("0", R"("Result":"1")"), "warning 3: this get has no value"},
       {operation(R"(1,"Data":"1")", ""), "warning 3: this put has no value"},
       {operation(R"(1,"Value":"1")", R"("Err":"ErrVersion")"), R"(warning 3: "Output.Err" is)"},
+      {operation(R"(2,"Value":"1")", R"("Value":"0")"), "warning 3: this append completes"},
       {operation(R"(1,"Value":[1])", ""), "error 3: expected a string or an integer"},
       {operation("0", "", "18446744073709551615"), "error 3: expected a 64-bit integer"},
   });
+}
+
+TEST_CASE("values of different types differ") {
+  const auto edn = [](const std::string& written, const std::string& read) {
+    return edn_call("write", ":value " + written, "") + edn_call("read", "", ":value " + read);
+  };
+  const auto json = [](const std::string& written, const std::string& read) {
+    return json_call("write", R"("value":)" + written, R"("index":1)") +
+           json_call("read", R"("index":2)", R"("value":)" + read);
+  };
+  check_diagnostics({
+      {edn("4", R"("4")"), "not_linearizable"},
+      {edn(R"("a")", ":a"), "not_linearizable"},
+      {edn("4", "4N") + edn(R"("4")", R"("4")") + edn("4", "4"), "linearizable"},
+      {edn("4", "4") + edn_call("cas", R"(:value ["4" 5])", ""), "not_linearizable"},
+      {json("4", R"("4")"), "not_linearizable"},
+      {json("true", R"("true")"), "not_linearizable"},
+      {json("1.5", "1.5"), "linearizable"},
+      {edn_call("append", ":value 4", "") + edn_call("get", "", R"(:value "4")"), "linearizable"},
+  });
+}
+
+TEST_CASE("a process with a name is a client") {
+  for (const std::string value : {"1", "2"}) {
+    const std::string verdict = value == "1" ? "linearizable" : "not_linearizable";
+    const auto lines = [&](const std::string& prefix) {
+      return prefix + ":a :invoke :write 1\n" + prefix + "\"b\" :invoke :read nil\n" + prefix +
+             ":a :ok :write 1\n" + prefix + "\"b\" :ok :read " + value + "\n";
+    };
+    check_diagnostics({
+        {lines(""), verdict},
+        {lines("INFO worker | "), verdict},
+        {edn_call("write", ":value 1", "") + "{:process :c :type :invoke :f :read}" +
+             "{:process :c :type :ok :f :read :value " + value + "}",
+         verdict},
+        {R"([{"process":"c","type":"invoke","f":"INCR","args":["x"]},)"
+         R"({"process":"c","type":"ok","f":"INCR","reply":)" +
+             value + "}]",
+         verdict},
+    });
+  }
 }
 
 TEST_CASE("an export does not invent a missing reply") {

@@ -173,8 +173,8 @@ TEST_CASE("the lines that hold no event of a client are counted") {
   CHECK(skipped_in(as_jepsen_lines("")) == "3 from 5");
   CHECK(skipped_in("INFO jepsen.core - Run\nINFO jepsen.util - 0 :invoke :read nil\nBye") ==
         "2 from 1");
-  CHECK(skipped_in("0 :invoke :read nil\n:n1 :invoke :read nil\n") == "1 from 2");
-  CHECK(skipped_in("{:process 0 :type :invoke :f :read}\n{:process :n1 :type :invoke :f :read}") ==
+  CHECK(skipped_in("0 :invoke :read nil\n:n1 :info :kill nil\n") == "1 from 2");
+  CHECK(skipped_in("{:process 0 :type :invoke :f :read}\n{:process :n1 :type :info :f :kill}") ==
         "1 from 2");
 }
 

@@ -2,7 +2,7 @@
 // refused.
 #include "sim/checkers/history/history_text.hpp"
 #include "sim/checkers/history/linearizability.hpp"
-#include "sim/checkers/history/read/initial_values.hpp"
+#include "sim/checkers/history/read/derived_history.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/checkers/history/history_builder.hpp"
 
@@ -323,7 +323,7 @@ TEST_CASE("a text that is not a history is refused with its line and with what w
   CHECK(verdict_of("\n{\"process\":0,\"type\":\"ok\",\"f\":\"GET\"}") ==
         "2: expected an invoke of process 0 before this event");
   CHECK(verdict_of(R"({"process":-1,"type":"ok","f":"GET"})") ==
-        "1: expected a whole number as \"process\"");
+        "1: expected a whole number or a name as \"process\"");
   CHECK(verdict_of(R"({"process":0,"type":"invoke","f":"LPUSH","args":["x"]})") ==
         "1: expected a supported command, found the unknown command 'LPUSH'");
   CHECK(verdict_of(invoke + R"({"process":0,"type":"ok","f":"GET","reply":{"status":"A\nB"}})")

@@ -1,4 +1,4 @@
-#include "sim/checkers/history/read/initial_values.hpp"
+#include "sim/checkers/history/read/derived_history.hpp"
 
 #include <algorithm>
 #include <array>
@@ -30,7 +30,34 @@ std::vector<Event> events_of(const History& history) {
   return events;
 }
 
+void append_events(const History& history, const std::vector<Event>& events, History& out) {
+  std::vector<OperationId> ids(history.operations().size());
+  std::vector<std::string_view> words;
+  for (const Event& event : events) {
+    const Operation& operation = history.operations()[event.operation];
+    if (event.is_return) {
+      out.complete(ids[event.operation], operation.returned_at, operation.outcome,
+                   history.reply(operation));
+    } else {
+      history.words(operation, words);
+      ids[event.operation] = out.invoke(operation.process, operation.invoked_at, words);
+    }
+  }
+}
+
 }  // namespace
+
+History in_time_order(const History& history) {
+  std::vector<Event> events = events_of(history);
+  std::ranges::sort(events, {}, [&](const Event& event) {
+    const Operation& operation = history.operations()[event.operation];
+    const Instant end = std::max(operation.invoked_at, operation.returned_at);
+    return std::pair{event.is_return ? end : operation.invoked_at, event.number};
+  });
+  History sorted;
+  append_events(history, events, sorted);
+  return sorted;
+}
 
 History with_initial_values(const History& history, std::string_view value) {
   std::set<std::string, std::less<>> keys;
@@ -49,17 +76,7 @@ History with_initial_values(const History& history, std::string_view value) {
     const std::array<std::string_view, 3> set{"SET", key, value};
     extended.complete(extended.invoke(process, {}, set), {}, Outcome::ok, reply::kOk);
   }
-  std::vector<OperationId> ids(history.operations().size());
-  for (const Event& event : events_of(history)) {
-    const Operation& operation = history.operations()[event.operation];
-    if (event.is_return) {
-      extended.complete(ids[event.operation], operation.returned_at, operation.outcome,
-                        history.reply(operation));
-    } else {
-      history.words(operation, words);
-      ids[event.operation] = extended.invoke(operation.process, operation.invoked_at, words);
-    }
-  }
+  append_events(history, events_of(history), extended);
   return extended;
 }
 
