@@ -109,6 +109,11 @@ warns() {  # STRICT_CODE TEXT
   says "$2"
 }
 
+advises() {  # TEXT HISTORY
+  never_warns check "$2"
+  grep 'note: ' out | grep -qF -- "$1" || fail "it does not note: $1"
+}
+
 never_warns() {
   green sim "$@" --strict
   never_says warning
@@ -219,14 +224,14 @@ warns 8 'recorded steps no longer apply'   run stale_store.json --node "$flawed 
 warns 8 'recorded steps no longer apply'   replay stale.trace
 warns 8 'without a restart'                run clients.json --node "$variant FallingCommit"
 warns 8 'a node sets a timer of'           swarm --seeds 1 --node "$flawed RareTimer 300000"
-warns 8 'only 2 of 21 operations'          check thin.log
-warns 8 'no key is read after a write'     check unread.log
-warns 8 'no key is read after a write'     check concurrent.log
-warns 8 'only 1 of 21 SET operations'      check timeouts.log
-warns 8 'only 1 of 11 writes'              check keys.edn
-warns 8 'none of the last 38'              check ends_early.log
-warns 8 'let clients share keys'           check one_client.log
-warns 8 'write unique values'              check same.log
+advises 'only 2 of 21 operations'  thin.log
+advises 'no key is read after a write'  unread.log
+advises 'no key is read after a write'  concurrent.log
+advises 'only 1 of 21 SET operations'  timeouts.log
+advises 'only 1 of 11 writes'  keys.edn
+advises 'none of the last 38'  ends_early.log
+advises 'let clients share keys'  one_client.log
+advises 'write unique values'  same.log
 warns 8 'without ever calling write'       run restart.json --node "$flawed Global"
 warns 8 'a waived property hides wrong answers'     run restart.json "${forgetful[@]}"
 warns 8 'this write has no value'          check no_value.log

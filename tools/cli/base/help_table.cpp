@@ -392,6 +392,7 @@ constexpr ValueName kValueNames[] = {
     {"--chain", "FILE"},
     {"--chaos", "SEED"},
     {"--chrome", "FILE"},
+    {"--clock-skew", "DURATION"},
     {"--config", "FILE"},
     {"--corpus", "DIR"},
     {"--count", "COUNT"},

@@ -1,5 +1,4 @@
-// Detects vacuous passes: histories that are linearizable only because they are too weak to reveal
-// a bug.
+// Detects histories that are linearizable only because they are too weak to reveal a bug.
 #pragma once
 
 #include "sim/base/history.hpp"
@@ -7,6 +6,7 @@
 
 namespace snowflk::host::cli {
 
+/// The result's warnings are advice on the workload: the history itself was checked completely.
 Assessment assess_history(const sim::History& history);
 
 }  // namespace snowflk::host::cli

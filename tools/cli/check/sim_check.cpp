@@ -21,10 +21,12 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/report/page/history/history_page.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/base/ticker.hpp"
 #include "tools/cli/check/history_evidence.hpp"
+#include "tools/cli/check/unchecked_parts.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -36,8 +38,33 @@ struct CheckArguments {
   std::string export_file;
   std::string page;
   std::optional<std::string> initial;
+  std::optional<Duration> clock_skew;
   sim::LinearLimits limits;
 };
+
+struct CheckResult {
+  sim::LinearVerdict verdict;
+  Exit exit = Exit::pass;
+
+  [[nodiscard]] bool is_inconclusive() const {
+    return verdict.linearizability == sim::Linearizability::linearizable && exit != Exit::pass;
+  }
+  [[nodiscard]] std::string_view name() const {
+    return is_inconclusive() ? "inconclusive" : name_of(verdict.linearizability);
+  }
+};
+
+sim::HistoryRules rules_for(const sim::History& history, const sim::ReadDiagnostics& diagnostics,
+                            const CheckArguments& arguments) {
+  constexpr Duration kTolerableSkew = milliseconds(400);  // `snowflk status` warns above this
+  // An export of a history without times has line numbers instead.
+  const bool has_times = diagnostics.has_all_times &&
+                         sim::milliseconds_of(history.operations().back().invoked_at) != 0;
+  const Duration skew = arguments.clock_skew.value_or(kTolerableSkew);
+  return {.expiry = {.has_times = has_times && !diagnostics.has_clock_faults,
+                     .clock_skew_ms = skew.value / milliseconds(1).value},
+          .checks_watches = true};
+}
 
 std::optional<sim::HistoryFormat> parse_history_format(std::string_view name) {
   for (const sim::HistoryFormat history_format :
@@ -47,10 +74,11 @@ std::optional<sim::HistoryFormat> parse_history_format(std::string_view name) {
   return std::nullopt;
 }
 
-Exit export_history(const sim::History& history, const CheckArguments& arguments) {
+Exit export_history(const sim::History& history, bool has_clock_faults,
+                    const CheckArguments& arguments) {
   const auto history_format = parse_history_format(arguments.export_format);
   SNOWFLK_ASSERT(history_format);
-  const auto text = sim::write_history(history, *history_format);
+  const auto text = sim::write_history(history, *history_format, has_clock_faults);
   if (!text) return fail_with(text.error());
   if (arguments.export_file == "-") {
     Output out;
@@ -61,23 +89,25 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
 }
 
 /// The HTML report of the history, with the longest partial linearization of each key.
-std::string history_report_html(const sim::History& history, const sim::LinearVerdict& verdict,
-                                const CheckArguments& arguments) {
+std::string history_report_html(const sim::History& history, const CheckResult& result,
+                                const sim::HistoryRules& rules, const CheckArguments& arguments) {
+  const sim::LinearVerdict& verdict = result.verdict;
   std::string repro = fmt::format("{} sim check {}", program_name(), shell_quote(arguments.file));
   if (arguments.initial) repro += " --initial " + shell_quote(*arguments.initial);
+  if (arguments.clock_skew) repro += fmt::format(" --clock-skew {}ms", rules.expiry.clock_skew_ms);
   std::string run;
   trace::JsonWriter{run}
       .begin_object()
       .member("seed", 0)
-      .member("verdict", name_of(verdict.linearizability))
+      .member("verdict", result.name())
       .member("sentence", verdict.sentence)
       .member("scenario", arguments.file)
       .member("build", build_id())
       .member("repro", repro)
       .end_object();
-  const auto keys = sim::longest_linearizations(history, verdict, arguments.limits);
-  return embed_run_in_html(
-      sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
+  const auto keys = sim::longest_linearizations(history, verdict, arguments.limits, rules);
+  return embed_run_in_html(sim::page::history_page(history, keys, verdict.operations,
+                                                   "\"run\":" + run, result.is_inconclusive()));
 }
 
 Exit exit_code_for(sim::Linearizability linearizability) {
@@ -86,10 +116,11 @@ Exit exit_code_for(sim::Linearizability linearizability) {
                                                             : Exit::linearizability;
 }
 
-std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict,
+std::string as_json(const sim::History& history, const CheckResult& result,
                     const Summary& evidence_line) {
+  const sim::LinearVerdict& verdict = result.verdict;
   nlohmann::ordered_json json;
-  json["verdict"] = name_of(verdict.linearizability);
+  json["verdict"] = result.name();
   json["operations"] = history.operations().size();
   json["partitions"] = verdict.partitions;
   json["steps"] = verdict.steps;
@@ -104,10 +135,11 @@ std::string as_json(const sim::History& history, const sim::LinearVerdict& verdi
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
-std::string report_text(const sim::History& history, const sim::LinearVerdict& verdict) {
+std::string report_text(const sim::History& history, const CheckResult& result) {
+  const sim::LinearVerdict& verdict = result.verdict;
   std::string out;
   if (!verdict.sentence.empty()) out += verdict.sentence + "\n";
-  out += fmt::format("verdict={} operations={} keys={} steps={}", name_of(verdict.linearizability),
+  out += fmt::format("verdict={} operations={} keys={} steps={}", result.name(),
                      history.operations().size(), verdict.partitions, verdict.steps);
   return out;
 }
@@ -133,6 +165,9 @@ void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diag
     print_error(fmt::format("{}:{}: this line is not a client event; skipped lines: {}", file,
                             skipped.first, skipped.count));
   }
+  if (diagnostics.has_clock_faults) {
+    print_error("note: the history declares clock faults, so a key may expire at any time");
+  }
   for (const sim::InputWarning& warning : diagnostics.warnings) {
     const std::string count_suffix =
         warning.count == 1 ? "" : fmt::format("; {} more like this", warning.count - 1);
@@ -140,11 +175,19 @@ void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diag
   }
 }
 
-Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdict,
+/// Prints the notes and warnings about a linearizable history, and returns its exit code.
+Exit assess_pass(const sim::History& history, std::vector<std::string> unchecked_parts) {
+  Assessment assessment = assess_history(history);
+  for (const std::string& advice : assessment.warnings) print_error("note: " + advice);
+  assessment.warnings = std::move(unchecked_parts);
+  return report_assessment(assessment);
+}
+
+Exit print_verdict(const sim::History& history, const CheckResult& result,
                    const CheckArguments& arguments) {
-  Exit exit = exit_code_for(verdict.linearizability);
-  if (exit == Exit::pass) exit = report_assessment(assess_history(history));
-  if (exit == Exit::linearizability) log_failure({"history", "linearizability", verdict.sentence});
+  const Exit exit = result.exit;
+  if (exit == Exit::linearizability)
+    log_failure({"history", "linearizability", result.verdict.sentence});
   const Evidence evidence{.operations = sim::scenario::count_operations(history, 0)};
   Summary evidence_line;
   evidence_line.add("answered", evidence.all_operations().answered)
@@ -157,9 +200,9 @@ Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdic
   evidence_line.json().end_object();
   if (!evidence.operations.empty()) evidence_line.text("by_kind", answers_by_kind(evidence));
   add_caveats(evidence_line);
-  const std::string text = report_text(history, verdict) + ' ' + evidence_line.line(false);
+  const std::string text = report_text(history, result) + ' ' + evidence_line.line(false);
   log_summary(text);
-  const std::string report = arguments.json ? as_json(history, verdict, evidence_line) : text;
+  const std::string report = arguments.json ? as_json(history, result, evidence_line) : text;
   if (arguments.export_format.empty() || arguments.export_file != "-") {
     return print_line(report, exit);
   }
@@ -188,20 +231,28 @@ Exit run_check(const CheckArguments& arguments) {
   }
   print_diagnostics(arguments.file, diagnostics);
   if (!arguments.export_format.empty()) {
-    const Exit export_status = export_history(*history, arguments);
+    const Exit export_status = export_history(*history, diagnostics.has_clock_faults, arguments);
     if (export_status != Exit::pass) return export_status;
   }
-  const sim::LinearVerdict verdict = with_elapsed_status(
-      fmt::format("checking linearizability of {} operations", history->operations().size()),
-      [&] { return check_linearizable(*history, arguments.limits); });
+  const sim::HistoryRules rules = rules_for(*history, diagnostics, arguments);
+  CheckResult result;
+  auto unchecked_parts = with_elapsed_status(
+      fmt::format("checking linearizability of {} operations", history->operations().size()), [&] {
+        result.verdict = check_linearizable(*history, arguments.limits, rules);
+        result.exit = exit_code_for(result.verdict.linearizability);
+        if (result.exit != Exit::pass) return std::vector<std::string>{};
+        return find_unchecked_parts(*history, diagnostics, result.verdict, arguments.limits, rules,
+                                    arguments.clock_skew.value_or(Duration{0}));
+      });
+  if (result.exit == Exit::pass) result.exit = assess_pass(*history, std::move(unchecked_parts));
   if (!arguments.page.empty()) {
     const std::string page = with_elapsed_status("finding partial linearizations", [&] {
       const auto merged = sim::merge_calls(*history);
-      return history_report_html(merged ? merged->history : *history, verdict, arguments);
+      return history_report_html(merged ? merged->history : *history, result, rules, arguments);
     });
     if (!save_file(arguments.page, page)) return Exit::environment;
   }
-  return print_verdict(*history, verdict, arguments);
+  return print_verdict(*history, result, arguments);
 }
 
 }  // namespace
@@ -228,6 +279,13 @@ void add_sim_check(CLI::App& sim, Action& action) {
   check.add_option_function<std::string>(
       "--initial", [arguments](const std::string& value) { arguments->initial = value; },
       "The initial value of every key [none]");
+  const auto set_clock_skew = [arguments](const std::string& text) {
+    arguments->clock_skew = sim::scenario::parse_duration(text);
+    if (arguments->clock_skew) return;
+    throw CLI::ValidationError{"--clock-skew", "expected a duration such as 500ms"};
+  };
+  check.add_option_function<std::string>("--clock-skew", set_clock_skew,
+                                         "How far the servers' clocks may be off when keys expire");
   check.add_option("--steps", arguments->limits.steps_max,
                    "Give up after this many steps of the search, with exit code 8");
   set_action(check, action, [arguments](const Target&) {

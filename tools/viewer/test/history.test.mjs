@@ -91,6 +91,7 @@ test('passing and undecided histories, and those of Jepsen, have a page', { skip
   assert.equal(await text(page, '.finding h2'), 'The search ran out of steps');
   assert.deepEqual(await texts(page, 'tr.culprit'), []);
   page = await check([[invoke(0, 'SET', 'x', '1'), end(0, 'SET', undefined, 'fail')]]);
+  assert.equal(await text(page, '.badge'), 'Inconclusive');
   assert.equal(await text(page, '.finding'), 'No operation had an effect or an answer.');
   const txn = (process, asked, told) =>
     `${process} :invoke :txn ${asked}\n${process} :ok :txn ${told}\n`;

@@ -138,7 +138,7 @@ class KeyRowsJsonWriter {
         json_(json),
         command_of_(history) {}
 
-  void write(std::size_t rows_max) {
+  void write(std::size_t rows_max, bool is_inconclusive) {
     const KeyLinearization& key = *shown_key_.key;
     const std::vector<LinearizationRow> rows = linearization_rows(history_, shown_key_);
     json_.begin_object().key("names").begin_array();
@@ -146,7 +146,8 @@ class KeyRowsJsonWriter {
     for (const std::string_view name : shown_key_.names) {
       if (++names <= kKeyNamesShownMax) json_.value(word_label(name));
     }
-    json_.end_array().member("joined", names).member("verdict", name_of(key.linearizability));
+    json_.end_array().member("joined", names);
+    json_.member("verdict", is_inconclusive ? "inconclusive" : name_of(key.linearizability));
     json_.member("proven", key.is_proven_longest).member("operations", rows.size());
     json_.member("ordered", key.order.size()).key("rows").begin_array();
     const auto blocked_operation = std::ranges::find_if(
@@ -216,7 +217,7 @@ class KeyRowsJsonWriter {
 
 std::string history_page(const History& history, std::span<const KeyLinearization> keys,
                          std::span<const OperationId> counterexample,
-                         std::string_view header_fields) {
+                         std::string_view header_fields, bool is_inconclusive) {
   std::vector<ShownKey> shown = keys_to_show(keys, counterexample);
   collect_key_details(history, shown);
   std::string text;
@@ -225,8 +226,8 @@ std::string history_page(const History& history, std::span<const KeyLinearizatio
   json.member("partitions", keys.size()).key("keys").begin_array();
   for (std::size_t at = 0; at < shown.size(); ++at) {
     const std::size_t rows_per_key = std::min(kFirstKeyRowsMax, kOtherKeysRowsMax / shown.size());
-    KeyRowsJsonWriter{history, shown[at], counterexample, json}.write(at == 0 ? kFirstKeyRowsMax
-                                                                              : rows_per_key);
+    KeyRowsJsonWriter{history, shown[at], counterexample, json}.write(
+        at == 0 ? kFirstKeyRowsMax : rows_per_key, is_inconclusive);
   }
   json.end_array().end_object();
   constexpr std::array<std::string_view, 1> kNoNames{""};

@@ -20,7 +20,7 @@ export interface Row {
   stuck?: string;
 }
 
-export type Verdict = 'linearizable' | 'not_linearizable' | 'undecided';
+export type Verdict = 'linearizable' | 'not_linearizable' | 'undecided' | 'inconclusive';
 
 /** One key, or several keys linked by multi-key commands. */
 export interface KeyData {

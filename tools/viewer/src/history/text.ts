@@ -5,6 +5,7 @@ export const VERDICTS: Record<Verdict, string> = {
   linearizable: 'Linearizable',
   not_linearizable: 'Not linearizable',
   undecided: 'Undecided',
+  inconclusive: 'Inconclusive',
 };
 
 export const numberText = (count: number) => count.toLocaleString('en');
@@ -39,6 +40,12 @@ export function findingOf(key: KeyData): [headline: string, sentence: string] {
   const ordered = pluralize(key.ordered, 'operation');
   if (key.verdict === 'linearizable') {
     return ['A linearization exists', `The linearization has ${ordered} and respects real time.`];
+  }
+  if (key.verdict === 'inconclusive') {
+    return [
+      'Part of the history went unchecked',
+      `The order shown has ${ordered}. The warnings of sim check say what it leaves open.`,
+    ];
   }
   const stuck = key.rows.find((row) => row.stuck !== undefined);
   if (stuck && isCulprit(key, stuck)) {

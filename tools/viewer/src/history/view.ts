@@ -137,7 +137,7 @@ class View {
     this.finding.className = `finding ${this.key.verdict}`;
     this.finding.replaceChildren(element('h2', {}, headline), element('p', {}, sentence));
     this.slider.max = String(this.key.rows.length - 1);
-    if (this.key.verdict === 'linearizable') this.select(0);
+    if (['linearizable', 'inconclusive'].includes(this.key.verdict)) this.select(0);
     else this.toLinearizationEnd();
   }
 
