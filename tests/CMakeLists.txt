@@ -368,9 +368,9 @@ foreach(scenario IN LISTS scenarios)
   # A saved failure reaches its bug only with its own seed. Other seeds may skip recorded steps.
   file(STRINGS ${scenario} own_seed REGEX "^  \"seed\":")
   if(own_seed)
-    snowflk_test(NAME ${name}/own_seed COMMAND snowflk sim run ${scenario} --quiet --strict)
+    snowflk_test(NAME ${name}/own_seed COMMAND snowflk sim run ${scenario} --quiet)
   endif()
-  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds} --strict)
+  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds})
   snowflk_test(NAME ${name}/long LONG simulations
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()

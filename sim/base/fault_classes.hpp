@@ -84,6 +84,9 @@ struct FaultOptions {
   Duration membership_change_every;
   Duration transfer_every;
   Duration damaged_range_every;
+  bool shifting_partitions = false;
+  u32 fault_after_request_ppm = 0;
+  u32 partial_step_ppm = 0;
   // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields() {
     return field_list(
@@ -228,7 +231,16 @@ struct FaultOptions {
               "Mean time between leadership transfers"},
         Field{
             "damaged_range_every_ns", &FaultOptions::damaged_range_every,
-            "Mean time between power failures that leave a file range zeroed, stale or truncated"});
+            "Mean time between power failures that leave a file range zeroed, stale or truncated"},
+        Field{"shifting_partitions", &FaultOptions::shifting_partitions,
+              "Each partition lasts until the next one, and connects another bare majority"},
+        Field{"fault_after_request_ppm", &FaultOptions::fault_after_request_ppm,
+              "The probability of a fault of any class at a node or its peer, right after the node "
+              "takes a request that it cannot answer at once, and again after its answer"},
+        Field{
+            "partial_step_ppm", &FaultOptions::partial_step_ppm,
+            "For a user's node: the probability of a crash where its output is ahead of its disk "
+            "or of its other output. A crash between any other two calls is 32 times less likely"});
   }
 };
 

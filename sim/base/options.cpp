@@ -79,6 +79,9 @@ std::optional<std::string> validate_workload_options(const WorkloadOptions& work
   if (workload.exec_ro_ppm > kMillion) return "exec_ro_ppm is more than a million";
   if (workload.keyspace_ppm > kMillion) return "keyspace_ppm is more than a million";
   if (workload.any_command_ppm > kMillion) return "any_command_ppm is more than a million";
+  if (workload.odd_text_ppm > kMillion) return "odd_text_ppm is more than a million";
+  if (workload.write_ppm > kMillion) return "write_ppm is more than a million";
+  if (workload.burst_ppm > kMillion) return "burst_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
   if (workload.pipeline < 1) return "the client pipeline depth is 0";
   if (workload.pipeline > 1'000) return "the client pipeline depth is more than 1000";

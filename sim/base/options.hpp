@@ -30,6 +30,9 @@ namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
 
+/// A message in the tail of the latencies takes this many times as long.
+inline constexpr i64 kTailLatencyFactor = 100;
+
 /// Applies to each directed link between nodes. Client connections use only the delays.
 struct NetworkOptions {
   static constexpr std::string_view kName = "network";
@@ -197,6 +200,10 @@ struct WorkloadOptions {
   u32 edge_ppm = 0;
   u32 command_bias_seed = 0;
   u32 colliding_keys = 0;
+  u32 distinct_values = 0;
+  u32 odd_text_ppm = 0;
+  u32 write_ppm = 0;
+  u32 burst_ppm = 0;
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -237,7 +244,16 @@ struct WorkloadOptions {
               "Seed that selects four commands to make up half of the `any_command` and `keyspace` "
               "operations; 0: no bias"},
         Field{"colliding_keys", &WorkloadOptions::colliding_keys,
-              "How many of the keys, at most, are chosen to have the same hash"});
+              "How many of the keys, at most, are chosen to have the same hash"},
+        Field{"distinct_values", &WorkloadOptions::distinct_values,
+              "Write only so many different values, again and again; 0: each value is unique"},
+        Field{"odd_text_ppm", &WorkloadOptions::odd_text_ppm,
+              "Share of unique values that are long or have quotes, separators, control characters "
+              "or non-ASCII text. If it is not 0, keys and repeated values are unusual too"},
+        Field{"write_ppm", &WorkloadOptions::write_ppm,
+              "Share of operations that are a plain SET instead of the usual mix"},
+        Field{"burst_ppm", &WorkloadOptions::burst_ppm,
+              "Share of the idle clients that send a request just as a random fault begins"});
   }
 };
 

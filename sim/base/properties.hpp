@@ -180,12 +180,21 @@ inline constexpr auto kProperties = [] {
      "entries in its log. This is checked for a user's Raft.",
      {PropertyFamily::user_raft, 10},
      {5, "Figure 2, currentTerm (section 5.1): terms never decrease"}},
+    {"commit_index_rises", PropertyGroup::in_memory_nodes, "safety",
+     "A running node's commit index never decreases. Otherwise it could apply an entry twice. "
+     "This is checked for a user's Raft.",
+     {PropertyFamily::user_raft, 10},
+     {23, "Figure 2, commitIndex: it increases monotonically"}},
+    {"one_answer", PropertyGroup::in_memory_nodes, "safety",
+     "A user's store never answers both that a write took effect and that it did not.",
+     {PropertyFamily::user_store, 10}, {24}},
     {"interface", PropertyGroup::in_memory_nodes, "safety",
      "A user's node calls the simulator's API with valid arguments and, if it is a Raft, reports a "
      "consistent status and log entries that are empty or hold a complete command.",
      {PropertyFamily::user_code, 10}, {19}},
     {"no_exception", PropertyGroup::in_memory_nodes, "safety",
-     "A user's node throws no exception.",
+     "A user's node throws no exception. No exception or panic ends a thread or task of a "
+     "Maelstrom node.",
      {PropertyFamily::user_code, 10}, {20}},
     {"agreement", PropertyGroup::in_memory_nodes, "safety",
      "All nodes of a user's store that call `agree` with the same name pass the same value.",
@@ -342,7 +351,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90}},
     {"spinning_node", PropertyGroup::storage, "liveness",
      "A node does not busy-loop: it neither keeps setting its timer to a time in the past nor "
-     "processes 100,000 inputs in 10 ms.",
+     "processes 100,000 inputs in 10 ms. In any period, a user's node processes at most 20,000 "
+     "inputs, plus 2,500 per second and 100 per answer to a client.",
      {PropertyFamily::any, 90}, {21}},
     {"linearizability", PropertyGroup::clients, "linearizability",
      "The client history is linearizable: some total order of the operations is consistent with "

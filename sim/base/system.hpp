@@ -66,6 +66,11 @@ class NodeFactory : public Polymorphic {
       const AnyProtocol& /*code*/) const {
     return std::nullopt;
   }
+  /// Returns `code` with the faults that a scenario names, or null if it cannot have those.
+  [[nodiscard]] virtual const AnyProtocol* with_named_faults(const AnyProtocol* /*code*/,
+                                                             std::string_view /*names*/) const {
+    return nullptr;
+  }
   /// An error message if the nodes do not expose the state that `feature` needs; otherwise empty.
   [[nodiscard]] virtual std::string white_box_feature_error(
       WhiteBoxFeature /*feature*/, const AnyProtocol* /*user_code*/) const {
@@ -118,8 +123,8 @@ class FaultModel : public Polymorphic {
   [[nodiscard]] bool supports(FaultClass kind) const { return fault_effect(kind) != nullptr; }
   /// Removes from a generated world the faults that the system need not survive.
   virtual void limit_to_fault_model(WorldOptions& /*options*/) const {}
-  /// False if it is normal to test this system without crashes, so that no warning is due.
-  [[nodiscard]] virtual bool expects_crashes(const WorldOptions& /*options*/) const { return true; }
+  /// Whether no generated world in the scope of `options` has a crash, although tests should.
+  [[nodiscard]] virtual bool misses_crashes(const WorldOptions& /*options*/) const { return false; }
   /// Adjusts a random fault to the fault model. Returns false to suppress the fault.
   virtual bool admit_fault(const World& /*world*/, Fault& /*fault*/) const { return true; }
   [[nodiscard]] virtual bool may_crash(const World& /*world*/, NodeId /*node*/) const {
@@ -212,7 +217,7 @@ struct SystemTraits {
   bool uses_peer_connections = false;  // Nodes have connections to each other, besides datagrams.
   bool has_client_latency = true;      // Requests and replies are delayed like peer messages.
   bool routes_writes_to_leaders = false;  // The nodes do not forward writes.
-  bool needs_integers = false;            // All keys and values must be positive integers.
+  bool needs_integers = false;            // All keys and values must be integers.
   bool reports_election_timeouts = true;  // The simulator can tell that an election timer fired.
   /// An `expect` for shrunk schedules that every correct system meets, as JSON; it may be empty.
   std::string_view default_expectation_json = R"({"leaders_per_term_max": 1})";

@@ -8,7 +8,7 @@ namespace snowflk::sim {
 Isolation isolation_of(const AnyProtocol* code) {
   if (code == nullptr) return Isolation::none;
   if (code->isolate != nullptr) return Isolation::processes;
-  return code->command.empty() && !code->copyable ? Isolation::input_replay : Isolation::none;
+  return code->command.empty() ? Isolation::input_replay : Isolation::none;
 }
 
 bool copies_cheaply(const AnyProtocol* code) { return code == nullptr || code->copyable; }

@@ -38,13 +38,14 @@ struct SeedRange {
 /// Calls `work` for each seed of `range`, in `jobs` worker processes, and `emit` in this process
 /// for each result, in the order of the seeds. Stops early if `emit` or the optional
 /// `keep_waiting`, which is polled a few times a second, returns false. Runs in flight are then
-/// abandoned.
+/// abandoned, and the optional `emit_waiting` gets the results that waited for an earlier seed.
 ///
 /// Returns false if no process could be started. What `work` changes in memory is lost: it runs in
 /// another process. REQUIRES: range.first <= range.last, jobs >= 1.
 bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,
                const std::function<bool(const SeedResult&)>& emit,
-               const std::function<bool()>& keep_waiting = {});
+               const std::function<bool()>& keep_waiting = {},
+               const std::function<void(const SeedResult&)>& emit_waiting = {});
 
 /// Runs one job in a worker. Returns nothing if no process could be started, or if `keep_waiting`
 /// returned false.

@@ -19,6 +19,9 @@
 
 namespace snowflk::sim::scenario {
 
+/// The value of the key "format".
+inline constexpr i64 kScenarioFormat = 3;
+
 struct Scenario {
   const machine::Type* type = &kv::key_value_type();  // the replicated state machine
   const AnyProtocol* user_code = nullptr;  // a user's Raft or store; implies mode `protocol`
@@ -32,8 +35,9 @@ struct Scenario {
   bool recorded = false;    // the script is a recorded schedule, or a part of one
   bool quiesce_after_steps = false;        // see quiesces_after_steps()
   bool held_disk_op_is_in_flight = false;  // a crash may partly apply a held disk operation
-  bool lenient = false;  // steps without effect and unsafe starting logs are no mistake
-  bool checked = true;   // false disables the checkers; not settable from a file
+  bool lenient = false;       // steps without effect and unsafe starting logs are no mistake
+  bool lacks_format = false;  // the file names neither its format nor its release
+  bool checked = true;        // false disables the checkers; not settable from a file
   std::vector<std::string> manual_scheduling;  // the manually scheduled event kinds
   std::vector<StartingLog> start;
   std::vector<Step>

@@ -75,6 +75,7 @@ struct HealArgs {
 /// Arguments of "crash", "power_cut" and "upgrade".
 struct CrashArgs {
   std::string trigger = {};  // such as "before sync"; empty: crash now
+  u64 nth = 1;
   std::string unsynced = {};
   std::string keep = {};
   std::string in_flight_lane = {};

@@ -31,6 +31,11 @@ class CrashPointCollector final : public CancellableWatcher {
     for (std::size_t reply = 0; reply < record.effects->replies.size(); ++reply) {
       add_crash_points_at_sends(record, "reply", counts);
     }
+    std::vector<UserCall> calls;
+    if (record.stepped) world.host(record.node).description().append_calls(calls);
+    for (u32 nth = 2; !calls.empty() && nth <= calls.back().effects_in_step; ++nth) {
+      add(record, kCallEffect, nth, true);
+    }
   }
   [[nodiscard]] std::vector<CrashPoint> take() { return std::move(points_); }
 

@@ -27,10 +27,6 @@ class Volatile(Node):
         self.reply(request.id, request.operation == "write" or self.stored.get(request.key))
 
 
-class Sheltered(Volatile):
-    survives = {**Volatile.survives, "loss": False, "pauses": False}
-
-
 class NoRestarts(Volatile):
     survives = {**Volatile.survives, "restarts": False}
 

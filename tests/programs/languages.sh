@@ -16,7 +16,7 @@ export GO111MODULE=off GOPATH=/usr/share/gocode
 
 for node in 'python3 my_raft.py' ./etcd_raft rust/target/release/my_raft; do
   repeats_ten_times --node "$node"
-  time green snowflk sim swarm --seeds 1..2000 --jobs 2 --quiet --strict --node "$node"
+  time green snowflk sim swarm --seeds 1..2000 --jobs 2 --quiet --node "$node"
   cat out
 done
 for name in old_reply match; do time finds_mistake $name; done

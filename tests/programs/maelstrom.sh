@@ -18,24 +18,30 @@ cat >values.json <<'END'
   {"propose": ["GET", "[1]"], "to": 1}, {"run": "1s"}]}
 END
 
-swarm() { exits "$1" snowflk sim swarm --seeds "$2" --failures none --maelstrom "${@:3}"; }
-passes() { swarm 0 1..3 "$@" --twice 100% --strict; }
+# These nodes have no failover.
+stay_up=(--no-faults crashes)
+swarm() {
+  exits "$1" snowflk sim swarm --seeds "$2" --failures none "${stay_up[@]}" --maelstrom "${@:3}"
+}
+passes() { swarm 0 1..3 "$@" --twice 100%; }
 reports() {  # reports EXIT HOW TEXT OPTION...
   exits "$1" snowflk sim run values.json --maelstrom "python3 odd.py $2" "${@:4}"
   says "$3"
 }
 refuses() { swarm 1 1 "$1" "${@:3}"; says "$2"; }
 finds() {  # finds EXIT TEXT OPTION...: a hunt fails, and its shrunk scenario fails the same way.
-  exits "$1" snowflk sim hunt --seed 1 --runs 1000 --maelstrom "${@:3}"
+  exits "$1" snowflk sim hunt --seed 1 --runs 1000 "${stay_up[@]}" --maelstrom "${@:3}"
   says "$2"
   exits "$1" eval "$(offered 'to read its story')"
   says "$2"
 }
-needs_its_faults() {  # A reply before the write is durable; the saved failure needs its --faults.
-  exits 5 snowflk sim swarm --seeds 1..40 --maelstrom 'python3 odd.py early_disk' --faults restarts
+restarts_a_node_with_a_disk() {  # It replies too early. The saved failure keeps its faults.
+  local node=("${stay_up[@]}" --maelstrom 'python3 odd.py early_disk')
+  green snowflk sim swarm --seeds 1..5 "${node[@]}" --no-faults restarts
+  says crashes=0
+  exits 5 snowflk sim swarm --seeds 1..40 "${node[@]}"
   local traces=(./*.trace)
-  exits 1 snowflk sim replay "${traces[0]}" --maelstrom 'python3 odd.py disk'
-  says 'add --faults restarts'
+  exits 5 snowflk sim replay "${traces[0]}" "${node[@]}" --no-faults restarts
 }
 carries_any_message() {
   green snowflk sim run values.json --maelstrom 'python3 odd.py chatty' --page page.html --verbose
@@ -51,7 +57,7 @@ shrinks_to_its_faults() {  # The heartbeats need no steps.
   green snowflk sim explain ./*.min.json --maelstrom 'python3 failover.py'
 }
 scripts_faults_exactly() {  # The shrinker needs no full schedule to repeat a run.
-  local trace node=(--maelstrom 'python3 odd.py fingerprint')
+  local trace node=("${stay_up[@]}" --maelstrom 'python3 odd.py fingerprint')
   exits 7 snowflk sim swarm --seeds "$1" "${node[@]}"
   for trace in ./*.trace; do green snowflk sim shrink "$trace" --runs 1 "${node[@]}"; done
   ! grep -l '"manual"' ./*.min.json >out || fail "these have a full schedule"
@@ -74,13 +80,14 @@ replays() {  # A passing run replays, unless a variable that the program reads h
   says 'environment variables'
 }
 runs_a_campaign() {
-  exits 42 snowflk sim campaign run --seeds 1..3 --out results --maelstrom 'python3 odd.py 11'
+  exits 42 snowflk sim campaign run --seeds 1..3 --out results "${stay_up[@]}" \
+    --maelstrom 'python3 odd.py 11'
   says linearizability
 }
 has_no_process() { ! grep -qsa "$1" /proc/[0-9]*/cmdline; }
 leaves_no_process() {  # leaves_no_process SIGNAL
   local name=marker$$ pattern="[m]arker$$"
-  snowflk sim hunt --jobs 2 --maelstrom "python3 threads.py $name" >out 2>&1 &
+  snowflk sim hunt --jobs 2 "${stay_up[@]}" --maelstrom "python3 threads.py $name" >out 2>&1 &
   sleep 2
   ! has_no_process "$pattern" || fail "no node is running"
   kill -"$1" $!
@@ -94,12 +101,12 @@ waits_for_its_processes() {  # The budget ends in the middle of a run. Python ad
 ctypes.CDLL(None).prctl(36, 1)  # PR_SET_CHILD_SUBREAPER
 subprocess.run(sys.argv[1:], check=True)
 sys.exit(open(f"/proc/self/task/{os.getpid()}/children").read() or 0)' \
-    snowflk sim hunt --jobs 2 --budget 5s --maelstrom maelstrom_node
+    snowflk sim hunt --jobs 2 --budget 5s --no-strict "${stay_up[@]}" --maelstrom maelstrom_node
 }
 
 run_table "${2:-}" 3<<'END'
 passes maelstrom_node
-passes 'python3 threads.py' --faults pauses,drift
+passes 'python3 threads.py' --faults drift
 passes 'python3 tasks.py'
 passes 'node node.mjs'
 passes 'python3 odd.py busy'
@@ -112,15 +119,15 @@ shrinks_to_its_faults
 scripts_faults_exactly 2..6
 replays
 runs_a_campaign
-green snowflk sim explore --priorities --budget-runs 5 --save none --maelstrom maelstrom_node
+green snowflk sim explore --priorities --budget-runs 5 --save none \
+  --no-faults crashes --maelstrom maelstrom_node
 finds 7 'waits for a mutex that thread 2 holds' 'maelstrom_node deadlock'
 swarm 5 1..5 'python3 odd.py 11'
-swarm 0 1..12 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
-swarm 4 1..5 maelstrom_node --faults crashes; says 'n2: thread 1 waits for input'
+swarm 3 1..30 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
+stay_up=(); swarm 4 1..20 maelstrom_node; says 'n2: thread 1 waits for input'
 
-swarm 0 1..8 'python3 odd.py disk' --faults restarts --strict
-swarm 0 1..2 'python3 odd.py disk'; says 'add --faults restarts'
-needs_its_faults
+swarm 0 1..8 'python3 odd.py disk'; never_says crashes=0
+restarts_a_node_with_a_disk
 
 carries_any_message
 reports 3 socket 'opens a socket'; never_says 'outside the declared fault model'
@@ -134,7 +141,7 @@ reports 7 exit 'exited with code 1'; says lin-kv
 reports 7 panic 'its first panic:'
 reports 4 flood 'floods the network with gossip'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
-reports 8 thread 'an uncaught error ended a thread' --strict
+reports 3 thread 'an uncaught error ended a thread'
 reports 0 wordy verdict=pass --time-scale 4s
 reports 3 text 'which is not a JSON object'
 reports 3 service "uses Maelstrom's seq-kv service"
@@ -152,6 +159,7 @@ refuses 'python3 missing.py' 'No such file'
 refuses 'python3 odd.py plain | cat' 'must not redirect' --node-timeout 1s
 refuses missing.wasm 'cannot be loaded'
 refuses maelstrom_node 'expected duplicates, pauses' --faults fire
+refuses maelstrom_node '--no-faults: expected' --no-faults fire
 waits_for_its_processes
 leaves_no_process TERM
 leaves_no_process KILL

@@ -6,8 +6,10 @@
 use_go_for_wasi
 go vet "$top/tests/programs/maelstrom/node.go"
 go build -o node.wasm "$top/tests/programs/maelstrom/node.go"
-swarm() { exits "$1" snowflk sim swarm --seeds "$2" --failures none --maelstrom "${@:3}"; }
-swarm 0 1..3 node.wasm --twice 100% --strict --faults pauses,drift
+swarm() {  # These nodes have no failover.
+  exits "$1" snowflk sim swarm --seeds "$2" --failures none --no-faults crashes --maelstrom "${@:3}"
+}
+swarm 0 1..3 node.wasm --twice 100% --faults drift
 reports() { swarm "$1" 1 "MISTAKE=$2 node.wasm" --time-scale 150ms "${@:4}"; says "$3"; }
 reports 7 panic 'exited with code 2'
 reports 4 deadlock 'n1: 1 goroutine: sync.Mutex.Lock in main.execute (node.go:'
@@ -21,10 +23,11 @@ cp "$top/tests/programs/maelstrom/fixed_leader.go" raft/raft.go
 go vet ./...
 go mod edit -go=1.15  # as in most years of the course
 eval "$(sed -n 's/^    \(GOOS=.*\)/\1/p' README.md)"
-swarm 0 1..8 raft.wasm --time-scale 150ms --faults restarts --strict
+swarm 0 1..8 raft.wasm --time-scale 150ms
+never_says crashes=0
 finds() {
   red snowflk sim swarm --seeds 1..8 --failures none --time-scale 150ms \
-    --faults restarts --maelstrom "$1"
+    --faults restarts --no-faults crashes --maelstrom "$1"
   says "$2"
 }
 finds 'MISTAKE=two_leaders raft.wasm' 'the leader of term 1'

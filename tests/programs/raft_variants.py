@@ -1,6 +1,7 @@
 """Variants of the example Raft. usage: raft_variants.py CLASS [SURVIVES_AS_JSON]"""
 
 import json
+import os
 import sys
 import time
 from typing import Any
@@ -62,6 +63,30 @@ class FallingCommit(MyRaft):
         super().on_append_entries(sender, body)
         if body["entries"]:
             self.commit = 0
+
+
+class SendsFirst(MyRaft):
+    """Stores last while it handles the input that $LATE names."""
+
+    def store_last(self, name: str) -> None:
+        if name == os.environ["LATE"]:
+            self._calls.sort(key=lambda call: "store_" in str(call))
+
+    def on_message(self, sender: int, name: str, body: Body) -> None:
+        super().on_message(sender, name, body)
+        self.store_last(name)
+
+    def on_proposal(self, command: str) -> None:
+        super().on_proposal(command)
+        self.store_last("proposal")
+
+
+class PingPong(MyRaft):
+    """Answers each reply with another message."""
+
+    def on_appended(self, sender: int, body: Body) -> None:
+        super().on_appended(sender, body)
+        self.send_entries(sender)
 
 
 if len(sys.argv) > 2:

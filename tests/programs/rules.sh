@@ -5,7 +5,7 @@
 #
 # usage: rules.sh BIN [RULE]
 # shellcheck source=tests/programs/common.sh
-# shellcheck disable=SC2034,SC2317  # The table uses these variables and functions.
+# shellcheck disable=SC2016,SC2034,SC2317  # The table and eval use these.
 . "$(dirname "$0")/common.sh"
 unset PARALLEL_SEQ SNOWFLK_SHARD
 
@@ -150,6 +150,12 @@ edit_restarts_campaign() {  # FILE
   never_says 'reusing the results'
 }
 
+changed_variable_stops_campaign() {  # PROGRAM MISTAKE
+  green "$1" sim campaign run --count 5
+  MISTAKE=$2 exits 1 "$1" sim campaign run --count 5
+  says 'no longer give the recorded runs'
+}
+
 # The command does not name my_raft.py, so only rerunning seeds can reveal a change to it.
 changed_import_stops_campaign() {  # CODE
   local results
@@ -164,6 +170,16 @@ changed_import_stops_campaign() {  # CODE
   [ "$(cat campaigns/*/*/results.ndjson)" = "$results" ] || fail "it has changed the results"
 }
 
+# The first run of the search never ends, and all others fail. The node tells them apart by the
+# random number of its first request, which a search of that run alone has recorded.
+reports_failures_behind_a_slow_run() {  # CODE FIRST_RUN_WORDS WORDS
+  local node=(--nodes 1 --time-scale 150ms --node-timeout 1m --node 'python3 odd_store.py "$ODD"')
+  ODD='print(self.random, file=open("first", "a"))' eval 'has_verdict '"$2"' "${node[@]}"'
+  ODD='assert str(self.random) in open("first").read(); __import__("time").sleep(99)' \
+    eval 'exits "$1" snowflk sim '"$3"' --jobs 2 --budget 4s "${node[@]}"'
+  says AssertionError
+}
+
 # ---- The table ----
 
 run_table "${2:-}" 3<<'END'
@@ -172,6 +188,10 @@ no_run_is_inconclusive 8   hunt --budget 200ms --node "$hanging_raft"
 no_run_is_inconclusive 8   swarm --seeds 1..9 --budget 200ms --node "$hanging_store"
 no_run_is_inconclusive 42  campaign run --budget 200ms --jobs 1 --node "$hanging_raft"
 no_run_is_inconclusive 42  campaign run endless.json --budget 200ms --jobs 1
+
+reports_failures_behind_a_slow_run 7   'swarm --seeds 1'         'swarm --seeds 1..4'
+reports_failures_behind_a_slow_run 42  'campaign run --count 1'  'campaign run --count 4'
+reports_failures_behind_a_slow_run 7   'hunt --runs 1'           'hunt --no-shrink'
 
 signal_saves HUP  'new/*.corpus'    "${hunt[@]}" --budget 2m --corpus new
 signal_saves QUIT 'new/*.corpus'    "${hunt[@]}" --budget 2m --corpus new
@@ -231,6 +251,7 @@ parallel_jobs 1  "${hunt[@]}" --runs 5 --shard 1/2
 
 edit_restarts_campaign 'my node/main.py'  --node 'python3 "my node/main.py"'
 edit_restarts_campaign 'my node/main.py'  --node 'python3 "${NODE_HOME}"/main.py'
+changed_variable_stops_campaign my_raft timer
 changed_import_stops_campaign 0   calm.json --count 3 --node 'python3 "my node/main.py"'
 changed_import_stops_campaign 0   --seeds 1..9 --shard 1/2 --node 'cd .&&python3 -m my_raft'
 changed_import_stops_campaign 42  sometimes.json --count 9 --node 'python3 -m my_raft'

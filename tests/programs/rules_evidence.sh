@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Continues the table of rules.sh: evidence, warnings, --strict, --junit and terminal output.
+# Continues the table of rules.sh: evidence, warnings, --no-strict, --junit and terminal output.
 # tests/tools/run/verdict_test.cpp has the threshold of each warning.
 #
 # usage: rules_evidence.sh BIN [RULE]
@@ -26,7 +26,12 @@ scenario stale '"format": 3, "recorded": true, "manual": ["messages"], "heal": f
 sed 's/"link"/"optional": true, &/' stale.json >optional.json
 sed 's/append_entries/beat/' stale.json >stale_store.json
 green snowflk sim run clients.json --trace clients.trace
-green snowflk sim run stale.json --trace stale.trace
+sed 's/"heal"/"lenient": true, &/' stale.json >lenient.json
+scenario old '"script": [{"until": "leader", "within": "450ms"}]'
+scenario no_effect '"script": [{"crash": 2}, {"crash": 2}, {"restart": 2}]'
+scenario no_upgrades '"format": 3, "duration": "1s", "faults": {"upgrade_every": "100ms"}'
+scenario no_flips '"format": 3, "duration": "1s", "faults": {"bit_flip_every": "100ms"}'
+exits 8 snowflk sim run stale.json --trace stale.trace
 exits 8 snowflk sim run unanswered.json --trace unanswered.trace
 exits 4 snowflk sim run fails.json --trace fails.trace
 
@@ -60,13 +65,15 @@ refusing=(--waive convergence --node "$flawed Refusing")
 forgetful=(--waive linearizability --process-per-start --node "$flawed Global")
 late=(--time-scale 150ms --node "$flawed Late 8000")
 awkward=(--node "python3 odd_store.py 'self.fail(\"<a b=\\\"&\\\">]]> größer \\x01\\uffff\")'")
+delay='time.sleep(0.4 * (self.id < 2 and request.id < 20))'
+slow=(--node "python3 odd_store.py '$delay' 'import time'")
 hunt=(hunt --without 'corpus,whole')
 sim() { "${program:-snowflk}" sim "$@"; }
 
 # ---- Rules ----
 
 has_evidence() {
-  green sim "$@" --strict
+  green sim "$@"
   grep -qE ' answered=[1-9][0-9]* by_kind=\S+:[1-9]\S* in_faults=[1-9][0-9]* faults=[1-9]' out ||
     fail "the evidence is missing"
   never_says warning
@@ -92,19 +99,37 @@ prints_json() {  # CODE EXPRESSION
   json_holds "$2"
 }
 
+never_passes() { ! grep -qE 'passed=[1-9]' out || fail "it counts seeds as passed"; }
+
+# Every form of the result has the same verdict.
+says_inconclusive_everywhere() {
+  exits 8 sim run "$@" --page page.html --trace run.trace --chrome chrome.json
+  ! grep -aE 'verdict("?: ?"|=)pass' out run.trace chrome.json || fail "one of them says pass"
+  says verdict=inconclusive
+  exits 8 sim run "$@" --seeds 1..2
+  [ "$(grep -c '^verdict=inconclusive' out)" = 2 ] || fail "a seed has another verdict"
+  exits 8 sim run "$@" --seeds 1..2 --json
+  json_holds 'verdict == "inconclusive"'
+  exits 42 sim campaign run "$@" --count 2
+  exits 42 sim campaign report campaigns --into campaign.html
+  grep -q '<h1>.*inconclusive' campaign.html || fail "the campaign's report has another heading"
+}
+
 is_inconclusive() {  # CODE
   exits "$1" sim "${@:2}" --junit report.xml
   says "${program:-snowflk}: inconclusive: "
   says inconclusive=yes
+  never_passes
   green python3 check_junit.py report.xml 0 1
   says inconclusive
 }
 
 warns() {  # STRICT_CODE TEXT
-  green sim "${@:3}"
+  green sim "${@:3}" --no-strict
   grep 'warning: ' out | grep -qF -- "$2" || fail "it does not warn: $2"
   says ' warnings='
-  exits "$1" sim "${@:3}" --strict --junit report.xml
+  exits "$1" sim "${@:3}" --junit report.xml
+  never_passes
   green python3 check_junit.py report.xml 0 1
   says "$2"
 }
@@ -115,7 +140,7 @@ advises() {  # TEXT HISTORY
 }
 
 never_warns() {
-  green sim "$@" --strict
+  green sim "$@"
   never_says warning
 }
 
@@ -127,7 +152,7 @@ in_campaigns() {  # RULE_WITH_PARAMETERS
 }
 
 writes_junit() {  # CODE FAILURES TEXT
-  exits "$1" sim "${@:4}" --strict --junit report.xml
+  exits "$1" sim "${@:4}" --junit report.xml
   green python3 check_junit.py report.xml "$2" 0
   says "$3"
 }
@@ -187,8 +212,8 @@ prints_json 0 'by_kind == {"GET": 1, "SET": 1} and warnings == []'  check good.l
 prints_json 0 'len(warnings) == 1 and not inconclusive'             check thin.log
 prints_json 8 'answered == 0 and inconclusive'                      check refused.log
 prints_json 8 'inconclusive'                                        hunt --runs 2 "${refusing[@]}"
-prints_json 0 'list(evidence["warnings"]) == ["stale_schedule"]'    run stale.json
-prints 0 skipped_steps=2                                            run stale.json --seeds 1..2
+prints_json 8 'list(evidence["warnings"]) == ["stale_schedule"]'    run stale.json
+prints 8 skipped_steps=2                                            run stale.json --seeds 1..2
 
 is_inconclusive 8  run unanswered.json
 is_inconclusive 8  run unanswered.json --seeds 1..2 "${raft[@]}"
@@ -201,28 +226,35 @@ is_inconclusive 8  explore --priorities unanswered.json --budget-runs 2
 is_inconclusive 8  check refused.log
 program=counter is_inconclusive 8  run unanswered.json
 in_campaigns 'is_inconclusive 42'  unanswered.json
+says_inconclusive_everywhere  unanswered.json
+says_inconclusive_everywhere  stale.json
 
 warns 8 'operations were answered before'  swarm --seeds 1..5 "${late[@]}"
 warns 8 'operations were answered before'  hunt --runs 5 "${late[@]}"
 warns 8 'GET operations were answered'     run busy.json --seeds 1..3 --node "$flawed LateReads 999"
 warns 8 'a node crashed in only'           run rare_crashes.json --seeds 1..20
-warns 8 'no run had a crash'               swarm --seeds 1..20 --nodes 1 --node "$flawed Sheltered"
-warns 8 'no run had random crashes'        swarm --seeds 1..20 --nodes 1 --node "$flawed Volatile"
-warns 8 'was not tested: compacted'        swarm --seeds 1..50 --nodes 1 --node "$flawed Unreached"
+warns 8 'no node may crash'                swarm --seeds 1 --node "$flawed Volatile"
+warns 8 'no node may crash'                hunt --runs 1 --node "$flawed Volatile"
+warns 8 'the budget ended after only'  hunt --budget 4s --nodes 1 --time-scale 150ms "${slow[@]}"
+warns 8 'has no "format"'                  run old.json
+warns 8 'has no "format"'                  run no_effect.json "${raft[@]}"
+warns 8 'upgrade_every injects nothing'    run no_upgrades.json
+warns 8 'bit_flip_every injects nothing'   run no_flips.json
+warns 8 'was not tested: compacted'        swarm --seeds 1..500 --nodes 1 --node "$flawed Unreached"
 warns 8 'CAS operations changed'           hunt --runs 30 --nodes 1 "${no_cas[@]}"
 warns 8 'never restart'                    run clients.json --node "$flawed NoRestarts"
 warns 8 'never restart'                    run calm.json --node "$variant MyRaft '$no_restarts'"
 warns 8 'a majority can elect'             run calm.json --node "$variant MyRaft '$no_failover'"
 warns 8 'replication was not tested'       swarm --seeds 1..5 --nodes 3 "${store[@]}"
 prints 4 'no node has served a CAS'        run calm.json --node "$flawed CasNeverMatches"
-warns 8 'true and later with "not done"'   run clients.json --node "$flawed AnswersTwice"
+prints 3 'true and later with "not done"'  run clients.json --node "$flawed AnswersTwice"
 warns 8 'only because a property is waived' run calm.json --seeds 1..20 "${refusing[@]}"
 warns 8 'the scenario no longer applies'   run missed.json
 warns 8 'recorded steps no longer apply'   run stale.json
 warns 8 'recorded steps no longer apply'   run stale.json --seeds 1..2 "${raft[@]}"
 warns 8 'recorded steps no longer apply'   run stale_store.json --node "$flawed Volatile"
 warns 8 'recorded steps no longer apply'   replay stale.trace
-warns 8 'without a restart'                run clients.json --node "$variant FallingCommit"
+prints 3 'without a restart'               run clients.json --node "$variant FallingCommit"
 warns 8 'a node sets a timer of'           swarm --seeds 1 --node "$flawed RareTimer 300000"
 advises 'only 2 of 21 operations'  thin.log
 advises 'no key is read after a write'  unread.log
@@ -232,17 +264,20 @@ advises 'only 1 of 11 writes'  keys.edn
 advises 'none of the last 38'  ends_early.log
 advises 'let clients share keys'  one_client.log
 advises 'write unique values'  same.log
-warns 8 'without ever calling write'       run restart.json --node "$flawed Global"
+warns 8 'without ever calling write'  run restart.json --seeds 1 --twice 0 --node "$flawed Global"
 warns 8 'a waived property hides wrong answers'     run restart.json "${forgetful[@]}"
 warns 8 'this write has no value'          check no_value.log
 in_campaigns 'warns 42 "steps no longer apply"'  stale.json
 never_warns  run calm.json --seeds 1..20
 never_warns  run optional.json
+never_warns  run lenient.json
 program=my_raft never_warns  swarm --seeds 1..30 --stage elections
 
 warns 8 'global variables'   run clients.json --seeds 1 --twice 100% --node "$flawed SharedCounter"
 prints 6 'global variables'  run restart.json --seeds 1 --twice 100% --node "$flawed Global"
-prints 6 'global variables'  hunt --runs 1000 --nodes 1 --failures none --node "$flawed Global"
+prints 6 'global variables'  run restart.json --node "$flawed Global"
+prints 6 'global variables'  swarm --seeds 1..8 --nodes 1 --node "$flawed Global"
+prints 6 'global variables'  hunt --runs 10 --nodes 1 --failures none --node "$flawed Global"
 prints 5 linearizability     run restart.json --process-per-start --node "$flawed Global"
 never_warns                  run restart.json --seeds 1 --twice 100% "${store[@]}"
 

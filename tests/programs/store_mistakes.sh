@@ -20,7 +20,7 @@ for choice in MISTAKE={short_snapshot,early_read,early_send} READS=lease; do
 done
 
 for node in 'python3 '{quorum_register,paxos,primary_backup}.py ./etcd_store; do
-  green snowflk sim swarm --seeds 1..2000 --jobs 2 --quiet --strict --node "$node"
+  green snowflk sim swarm --seeds 1..2000 --jobs 2 --quiet --node "$node"
   cat out
   never_says 'never reached'
 done

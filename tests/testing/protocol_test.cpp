@@ -194,11 +194,13 @@ struct ShelteredSolo : AmnesicSolo {
 };
 
 TEST_CASE("random worlds stay within the fault model of a Raft class") {
-  const SimOptions options{
+  SimOptions options{
       .seeds = {1, 10},
       .scenario = R"({"format": 3, "story": "One server.", "swarm": true, "nodes_max": 1})",
       .shrink_runs = 0};
   CHECK(simulate<AmnesicSolo>(options).verdict == "safety");
+  CHECK(simulate<ShelteredSolo>(options).sentence.starts_with("no node may crash"));
+  options.strict = false;
   CHECK(simulate<ShelteredSolo>(options).verdict == "pass");
 }
 

@@ -35,10 +35,9 @@ TEST_CASE("the summaries that the manual quotes are printed by their commands") 
     std::string page;
     std::string arguments;
   };
-  const Sample samples[] = {
-      {"SEARCH.md", "sim hunt --runs 10 --seed 1"},
-      {"SEARCH.md", "sim swarm --seeds 1..20 --jobs all"},
-      {"CHECKS.md", "sim swarm --seeds 1..20 --quiet --strict --junit results.xml"}};
+  const Sample samples[] = {{"SEARCH.md", "sim hunt --runs 10 --seed 1"},
+                            {"SEARCH.md", "sim swarm --seeds 1..20 --jobs all"},
+                            {"CHECKS.md", "sim swarm --seeds 1..20 --quiet --junit results.xml"}};
   const Scratch scratch;
   for (const Sample& sample : samples) {
     const std::string page = read_whole_file(SNOWFLK_SOURCE_DIR "/docs/test/" + sample.page);

@@ -45,6 +45,11 @@ struct Survives {
   /// How soon clients must be served after the faults stop. The default is scaled up for systems
   /// with long timeouts (`SimOptions::time_scale`).
   std::chrono::nanoseconds served_within = std::chrono::seconds{10};
+  /// A crash may fall between two calls of one callback. Set it to false if your real host holds
+  /// back all messages and replies until the callback has returned, and stores its writes together.
+  bool partial_steps = true;
+  bool repeated_values = true;  // false: clients never write the same value twice
+  bool any_text = true;         // false: keys and values are short words, and never empty
 };
 
 }  // namespace stores
@@ -209,7 +214,7 @@ struct AnyProtocol {
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
   const stores::Survives* survives = nullptr;  // a Raft's fault model, or null
   void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
-  const char* maelstrom_faults = nullptr;  // the value of --faults; null without --maelstrom
+  const char* maelstrom_faults = nullptr;  // their names; null without --maelstrom
   const sim::System* system = nullptr;     // null: the usual system for a Raft or a store
 };
 

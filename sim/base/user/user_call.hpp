@@ -23,6 +23,7 @@ struct UserCall {
   std::string answer{};  // the node's sends and writes during the call
   Instant deadline = kNever;
   std::optional<protocol::Status> status{};  // set only for a Raft
+  u32 effects_in_step = 0;                   // PartialStep::calls() at the end of this call
 
   [[nodiscard]] bool has_same_output(const UserCall& other) const;
 };

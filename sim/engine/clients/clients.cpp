@@ -101,19 +101,34 @@ void Clients::schedule_next_operation(u32 client_id, Schedule& schedule, EventId
                                .kind = EventKind::client_think});
 }
 
+void Clients::wake(u32 client_id, Schedule& schedule) {
+  schedule.make_due_now([client_id](const ScheduledEvent& pending) {
+    return pending.kind == EventKind::client_think && pending.argument == client_id;
+  });
+}
+
 void Clients::wake_writers(Schedule& schedule) {
+  if (options_.burst_ppm != 0) return;  // Such clients leave some leaders without a request.
   for (u32 id = options_.readers + 1; id <= options_.clients && operations_left_ > 0; ++id) {
-    if (!client_of(id).think.chance({1, 2})) continue;
-    schedule.make_due_now([id](const ScheduledEvent& pending) {
-      return pending.kind == EventKind::client_think && pending.argument == id;
-    });
+    if (client_of(id).think.chance({1, 2})) wake(id, schedule);
+  }
+}
+
+void Clients::begin_burst(Schedule& schedule) {
+  for (u32 id = 1; id <= options_.clients && options_.burst_ppm != 0; ++id) {
+    if (chance_ppm(client_of(id).think, options_.burst_ppm)) wake(id, schedule);
   }
 }
 
 void Clients::begin_final_reads(Duration time_budget, Schedule& schedule) {
-  const auto reads_per_client =
-      static_cast<i64>(workload_->final_reads() / std::max(1U, options_.clients)) + 1;
-  options_.think_mean = std::min(options_.think_mean, time_budget / (reads_per_client * 8));
+  // A user's type may have nothing to read. If faults took every operation, some are sent again.
+  constexpr u32 kLateOperationsMax = 32;
+  if (workload_->final_reads() == 0 && answered_operations_ == 0) {
+    operations_left_ = std::min(options_.operations, kLateOperationsMax);
+  }
+  const std::size_t requests = workload_->final_reads() + operations_left_;
+  const auto requests_per_client = static_cast<i64>(requests / std::max(1U, options_.clients)) + 1;
+  options_.think_mean = std::min(options_.think_mean, time_budget / (requests_per_client * 8));
   final_reads_started_ = true;
   next_final_read_ = 0;
   issued_final_reads_.clear();

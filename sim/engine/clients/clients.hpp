@@ -50,6 +50,8 @@ class Clients {
   /// Wakes about half of the writing clients when a leader is elected. Raft-only nodes do not queue
   /// writes during an election, so a new leader would rarely get one immediately.
   void wake_writers(Schedule& schedule);
+  /// Wakes each idle client with the probability `burst_ppm`.
+  void begin_burst(Schedule& schedule);
   /// Whether all operations have been issued and completed.
   [[nodiscard]] bool done() const;
   /// Sends a scripted command to `node` from a new client, or pipelined after the operation
@@ -169,6 +171,7 @@ class Clients {
   [[nodiscard]] Connection& connection_of(u64 id) { return connections_[id - 1]; }
   u32 add_client(u64 seed, Duration timeout, bool scripted);
   void schedule_next_operation(u32 client_id, Schedule& schedule, EventId cause);
+  static void wake(u32 client_id, Schedule& schedule);
   [[nodiscard]] bool is_pinned_client(u32 client) const;
   [[nodiscard]] bool uses_session(u32 client) const;
   [[nodiscard]] bool is_avoided(NodeId node, u32 client) const {

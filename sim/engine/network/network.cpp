@@ -8,7 +8,6 @@ namespace snowflk::sim {
 
 namespace {
 constexpr u32 kCopiesMax = 3;
-constexpr i64 kTailLatencyFactor = 100;
 constexpr Duration kSendBacklogMax = milliseconds(500);
 
 /// Returns true for a reply. A delayed reply may be mistaken for the reply to a newer request.

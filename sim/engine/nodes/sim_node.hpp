@@ -57,6 +57,7 @@ class SimNode : public Polymorphic {
 
   // ---- Stepping ------------------------------------------------------------------------------
 
+  virtual void before_step(World& /*world*/) {}
   virtual void step(const node::Now& now, const node::Input& input, node::Effects& effects) = 0;
   /// Called with the events of a step, if it has any, before its other effects are executed.
   virtual void on_events(World& /*world*/, Host& /*host*/,

@@ -74,6 +74,12 @@ class NodeSupervisor {
                           VirtualTime now);
   /// Whether a crash trigger has fired. If so, the crash is the next event.
   [[nodiscard]] bool crash_is_triggered() const { return fired_trigger_.has_value(); }
+  [[nodiscard]] const std::optional<CrashTrigger>& fired_trigger() const { return fired_trigger_; }
+  /// Makes this crash the next event.
+  void trigger_crash(const CrashTrigger& trigger, EventId cause) {
+    fired_trigger_ = trigger;
+    triggering_event_ = cause;
+  }
   /// The event that fired the crash trigger.
   [[nodiscard]] EventId triggering_event() const { return triggering_event_; }
   void set_triggering_event(EventId event) { triggering_event_ = event; }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -41,6 +42,9 @@ inline constexpr u32 kEffectCount = 21;
 /// REQUIRES: number < kEffectCount.
 std::string_view effect_name(u32 number);
 
+/// The effect that stands for any send, reply or write of a user's node, in the order of its calls.
+inline constexpr std::string_view kCallEffect = "call";
+
 /// A crash trigger: crashes `node` at the `nth` occurrence of `effect` after it is armed.
 struct CrashTrigger {
   NodeId node;
@@ -54,7 +58,15 @@ struct CrashTrigger {
   VirtualTime until = kEndOfTime;  // when the trigger expires
   bool loses_vote = false;         // fire only while there is a stored vote to destroy
   SNOWFLK_STATE(node, effect, nth, before, crash, unsynced, kept, auto_restart, until, loses_vote);
-  friend bool operator==(const CrashTrigger&, const CrashTrigger&) = default;
+
+  /// Ignores `nth`, which counts down while the trigger is armed.
+  friend bool operator==(const CrashTrigger& a, const CrashTrigger& b) {
+    const auto identity = [](const CrashTrigger& it) {
+      return std::tie(it.node, it.effect, it.before, it.crash, it.unsynced, it.kept,
+                      it.auto_restart, it.until, it.loses_vote);
+    };
+    return identity(a) == identity(b);
+  }
 };
 
 class CrashTriggers {

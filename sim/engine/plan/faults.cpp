@@ -65,14 +65,19 @@ void Faults::set_chaos(Duration every, Schedule& schedule) {
   begin(schedule);
 }
 
-void Faults::schedule_next(FaultClass kind, Schedule& schedule) {
+Duration Faults::schedule_next(FaultClass kind, Schedule& schedule) {
   const Duration mean = interval(kind);
-  if (mean == Duration{0}) return;
+  if (mean == Duration{0}) return mean;
   Prng& time = streams_by_class_[static_cast<unsigned>(kind)].time;
-  schedule.push(ScheduledEvent{.at = schedule.now() + geometric(time, mean),
+  // Most geometric intervals are too short for an election.
+  const bool is_regular = kind == FaultClass::partition && options_.shifting_partitions;
+  const Duration wait =
+      is_regular ? time.between(mean * 3 / 4, mean * 5 / 4) : geometric(time, mean);
+  schedule.push(ScheduledEvent{.at = schedule.now() + wait,
                                .cause = {},
                                .argument = static_cast<u64>(kind),
                                .kind = EventKind::fault});
+  return wait;
 }
 
 std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
@@ -81,10 +86,15 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
   SNOWFLK_ASSERT(argument < kFaultClassCount);
   const FaultClass kind = static_cast<FaultClass>(argument);
   ClassStreams& streams = streams_by_class_[argument];
-  schedule_next(kind, schedule);
+  const Duration time_until_next = schedule_next(kind, schedule);
   const FaultClassSpec& fault_spec = row_of(kind);
   Fault fault;
   fault.kind = kind;
+  if (kind == FaultClass::partition && options_.shifting_partitions) {
+    fault.side = draw_next_minority(streams);
+    fault.length = time_until_next;
+    return fault;
+  }
   fault.node = draw_target(fault_spec.target_kind, streams, leader);
   if (fault_spec.mean_duration != nullptr) {
     fault.length = geometric(streams.length, options_.*fault_spec.mean_duration);
@@ -197,6 +207,19 @@ void Faults::draw_partition(ClassStreams& streams, NodeId leader, Fault& fault) 
   const NodeId isolated_node = draw_node(streams, leader);
   const u32 split = static_cast<u32>(streams.target_prng.below(1ULL << nodes_));
   fault.side = isolates_single_node ? 1U << (isolated_node.value - 1) : split;
+}
+
+// Returns the largest minority, other than the previous one. Two nodes are cut off in turn.
+u32 Faults::draw_next_minority(ClassStreams& streams) {
+  if (nodes_ == 1) return 0;
+  for (;;) {
+    const NodeOrder order = draw_order(streams, {});
+    u32 side = 0;
+    for (const u8 id : order.all().first(std::max((nodes_ - 1) / 2, 1U))) {
+      side |= node_mask_of(NodeId{id});
+    }
+    if (std::exchange(last_minority_, side) != side) return side;
+  }
 }
 
 // Chooses one directed link, all outgoing links of a node, or all its incoming links.

@@ -102,13 +102,16 @@ class Faults {
   void draw_link(ClassStreams& streams, NodeId leader, Fault& fault) const;
   void draw_rolling_partition(ClassStreams& streams, Fault& fault) const;
   void draw_effect_crash(ClassStreams& streams, Fault& fault) const;
-  void schedule_next(FaultClass kind, Schedule& schedule);
+  u32 draw_next_minority(ClassStreams& streams);
+  /// Returns the time until that fault.
+  Duration schedule_next(FaultClass kind, Schedule& schedule);
 
   FaultOptions options_;
   u32 nodes_ = 0;
   const System* system_ = nullptr;
   bool stopped_ = false;
   bool is_scripted_ = false;
+  u32 last_minority_ = 0;  // the smaller side of the latest shifting partition
   ClassStreams streams_by_class_[kFaultClassCount];
   u64 counts_[kFaultClassCount] = {};
   std::vector<Prng> downtime_streams_;     // indexed by node id - 1
@@ -116,7 +119,7 @@ class Faults {
   Prng corruption_stream_;
   Prng healing_stream_;
   SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(system_), stopped_, is_scripted_,
-                streams_by_class_, counts_, downtime_streams_, corruptible_nodes_,
+                last_minority_, streams_by_class_, counts_, downtime_streams_, corruptible_nodes_,
                 corruption_stream_, healing_stream_);
 };
 

@@ -100,6 +100,7 @@ void drive(World& world, Host& host, const node::Input& input, StepRecord& recor
   node::Effects& effects = world.buffers().effects;
   record.stepped = true;
   if (world.buffers().tap != nullptr) (*world.buffers().tap)(host, input, record);
+  host.node->before_step(world);
   step_progress_counter() = step_progress_counter() + 1;
   host.node->step(host.clock.now(world.now()), input, effects);
   step_progress_counter() = step_progress_counter() + 1;
@@ -110,6 +111,11 @@ void drive(World& world, Host& host, const node::Input& input, StepRecord& recor
   if (is_fault_targeting_active(world) &&
       world.fault_targeter().observe(host.id, host.node->phase(), host.replica().raft(), effects,
                                      world.now())) {
+    schedule_targeted_fault(world, host.id, world.current());
+  }
+  if (const u32 ppm = world.faults().options().fault_after_request_ppm;
+      ppm != 0 && std::holds_alternative<node::ClientRequest>(input) == effects.replies.empty() &&
+      chance_ppm(world.faults().target_stream(FaultClass::targeted), ppm)) {
     schedule_targeted_fault(world, host.id, world.current());
   }
   // A Halt stops the process, unless a crash trigger is about to kill it.

@@ -30,6 +30,7 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
   if (!system.faults->fault_effect(fault->kind)->begin(world, *fault, record)) return false;
   world.faults().count(fault->kind);
   record.targeted = fault->is_targeted;
+  world.clients().begin_burst(world.schedule());
   return true;
 }
 

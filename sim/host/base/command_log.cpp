@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include "sim/base/text/printable.hpp"
 #include "sim/host/base/html.hpp"
 #include "sim/host/base/output.hpp"
@@ -44,6 +45,16 @@ void warn(const std::string& message) {
 void report_inconclusive(const std::string& reason) {
   print_error("inconclusive: " + reason);
   if (CommandLog* log = CurrentCommandLog::value()) log->inconclusive = reason;
+}
+
+bool is_strict() {
+  const CommandLog* log = CurrentCommandLog::value();
+  return log == nullptr || log->is_strict;
+}
+
+bool has_unaccepted_warning() {
+  const CommandLog* log = CurrentCommandLog::value();
+  return log != nullptr && log->is_strict && !log->warnings.empty();
 }
 
 void log_failure(CommandLog::Failure failure) {

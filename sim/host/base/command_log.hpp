@@ -1,9 +1,10 @@
-// Collects the warnings and failures of a command, for --strict and --junit.
+// Collects the warnings and failures of a command, for its verdict and --junit.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "core/base/types.hpp"
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/exit_codes.hpp"
@@ -16,6 +17,7 @@ struct CommandLog {
     std::string property;
     std::string text;
   };
+  bool is_strict = true;          // A warning makes the result inconclusive.
   std::vector<Failure> failures;  // the first thousand
   std::vector<std::string> warnings;
   std::string inconclusive;  // the reason, if nothing was tested
@@ -29,6 +31,13 @@ using CurrentCommandLog = Current<CommandLog*>;
 // warn() and report_inconclusive() also print to standard error.
 void warn(const std::string& message);
 void report_inconclusive(const std::string& reason);
+
+/// False only under --no-strict, or `SimOptions::strict = false`.
+bool is_strict();
+/// Whether the command's warnings so far make its result inconclusive.
+bool has_unaccepted_warning();
+inline constexpr const char* kUnacceptedWarning =
+    "a warning says that the test was too weak; --no-strict accepts that";
 
 void log_failure(CommandLog::Failure failure);
 void log_summary(const std::string& line);

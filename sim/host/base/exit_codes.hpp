@@ -31,11 +31,9 @@ constexpr std::string_view exit_code_description(Exit code) {
     case Exit::linearizability: return "the client history is not linearizable";
     case Exit::nondeterminism: return "the same seed gave two different runs";
     case Exit::assertion: return "an assertion failed, or the run crashed";
-    case Exit::unfinished:
-      return "no verdict: stopped early, inconclusive, or a warning with --strict";
+    case Exit::unfinished: return "no verdict: stopped early, or inconclusive";
     case Exit::diverged: return "a replay differs from its recording";
-    case Exit::found:
-      return "a campaign failed, was inconclusive, or had a warning with --strict; do not retry";
+    case Exit::found: return "a campaign failed or was inconclusive; do not retry";
   }
   return {};
 }

@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/host/run/verdict.hpp"
+
 namespace snowflk::host {
 namespace {
 
@@ -161,6 +163,7 @@ CampaignTotals sum_campaign_totals(const std::vector<CampaignTotals>& campaigns)
     all.shards += campaign.identity.shard.count;
     all.shards_done += campaign.shards_done;
     all.not_run += campaign.not_run;
+    all.is_inconclusive = all.is_inconclusive || campaign.is_inconclusive;
   }
   return all;
 }
@@ -174,6 +177,9 @@ std::vector<CampaignTotals> MergedResults::campaigns() const {
   for (auto& [campaign, sum] : sums) {
     const u64 seeds = size_of(sum.identity.seeds);
     sum.not_run = seeds - std::min(seeds, sum.totals.ran);
+    sum.is_inconclusive =
+        sum.totals.failed == 0 && !assess(sum.totals.evidence).inconclusive.empty();
+    if (sum.is_inconclusive) sum.totals.passed = 0;
     for (ShardIdentity candidate = sum.identity; candidate.shard.index < candidate.shard.count;
          ++candidate.shard.index) {
       if (sum.missing.size() == kShardsShown) break;

@@ -70,7 +70,8 @@ struct CampaignTotals {
   std::vector<u64> missing;                 // the first few shards without results
   std::vector<IncompleteShard> incomplete;  // the first few incomplete shards
   u64 not_run = 0;                          // seeds, including those of missing shards
-  ShardTotals totals;                       // `digests` is unused
+  ShardTotals totals;  // `digests` is unused, and `passed` is 0 if it is inconclusive
+  bool is_inconclusive = false;
   PartlyCheckedSeeds partly_checked;        // truncated to `kPartlyCheckedPerShard`
   std::vector<std::string> unhit_counters;  // names of the coverage counters that are zero
 };

@@ -93,6 +93,10 @@ std::string report_heading_html(const CampaignTotals& all) {
   if (total.failed > 0) {
     html +=
         fmt::format("<span class=\"bad\">{} of {} seeds failed</span>", total.failed, total.ran);
+  } else if (all.is_inconclusive) {
+    html += "<span class=\"bad\">inconclusive</span>";
+  } else if (all.not_run > 0) {
+    html += fmt::format("no failure in {} seeds", total.ran);
   } else {
     html += fmt::format("<span class=\"good\">{} seeds passed</span>", total.passed);
   }

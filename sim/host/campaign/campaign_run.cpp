@@ -51,8 +51,8 @@ CampaignFailure report_failure(const LoadedScenario& loaded, CompletedRun& run, 
   return failure;
 }
 
-/// Reruns a sample of the recorded seeds, because the hash of a --node command misses the files
-/// that the program loads. Returns Exit::pass if their digests are unchanged.
+/// Reruns a sample of the recorded seeds, because the hash of a user's program misses the files
+/// and environment variables that it reads. Returns Exit::pass if their digests are unchanged.
 Exit check_program_unchanged(const LoadedScenario& loaded, const ShardResults& results, u32 jobs) {
   u64 rerun_count = 0;
   for (const RecordedRuns& recorded : results.sample()) {
@@ -88,9 +88,9 @@ Exit finish_shard(const ShardIdentity& identity, const ShardResults& results,
   const u64 wall_ms = cumulative.wall_ns / 1'000'000;
   Summary line;
   line.add("campaign", identity.campaign).add("shard", print(identity.shard));
-  line.add("seeds", cumulative.ran)
-      .add("passed", cumulative.passed)
-      .add("failed", cumulative.failed);
+  line.add("seeds", driver.summary().runs())
+      .add("passed", driver.passed() == 0 ? 0 : cumulative.passed)
+      .add("failed", driver.summary().failed);
   line.add("twice", cumulative.twice).add("events", cumulative.events);
   line.text("seeds_per_s", wall_ms == 0 ? 0 : cumulative.ran * 1000 / wall_ms);
   line.json().member("wall_ns", cumulative.wall_ns);
@@ -133,7 +133,7 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
   if (problem) return fail_with(*problem);
 
   ShardTotals totals = results.cumulative();
-  if (totals.ran > 0 && loaded.target.kind == &kUserProgramTarget) {
+  if (totals.ran > 0 && !loaded.target.provides(RequiredTarget::store)) {
     const Exit exit = check_program_unchanged(loaded, results, options.jobs);
     if (exit != Exit::pass) return exit;
   }
@@ -147,6 +147,11 @@ Exit run_shard(const LoadedScenario& loaded, const ShardIdentity& identity, cons
                  .evidence = totals.evidence,
                  .traces = results.traces()});
   const auto on_run = [&, ns_before_resume = totals.wall_ns](CompletedRun& run) {
+    // The results file records seeds in order, so a resumed shard will find this failure again.
+    if (run.result.seed != seeds_of(identity).first + totals.ran) {
+      report_failure(loaded, run, totals, driver);
+      return true;
+    }
     add_run(totals, run, identity);
     totals.wall_ns = ns_before_resume + static_cast<u64>(driver.elapsed().count());
     std::optional<CampaignFailure> failure;

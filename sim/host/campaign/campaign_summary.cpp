@@ -150,13 +150,9 @@ std::string summary_of(const MergedResults& merged) {
 }
 
 Exit exit_code_for(const MergedResults& merged) {
-  const CampaignTotalsList all_campaigns = merged.campaigns();
-  const auto is_failed_campaign = [](const CampaignTotals& campaign_totals) {
-    return campaign_totals.totals.failed > 0 ||
-           !assess(campaign_totals.totals.evidence).inconclusive.empty();
-  };
-  if (std::ranges::any_of(all_campaigns, is_failed_campaign)) return Exit::found;
-  return sum_campaign_totals(all_campaigns).not_run == 0 ? Exit::pass : Exit::unfinished;
+  const CampaignTotals all = sum_campaign_totals(merged.campaigns());
+  if (all.totals.failed > 0 || all.is_inconclusive) return Exit::found;
+  return all.not_run == 0 ? Exit::pass : Exit::unfinished;
 }
 
 Exit print_summary(const MergedResults& merged) {

@@ -257,11 +257,14 @@ class Exploration {
       cpu_ns_ = ns_before_resume + driver_.summary().cpu_ns;
       return handle_result(result);
     };
+    const auto is_failure = [](const sim::SeedResult& result) {
+      return result.status != sim::RunStatus::finished ||
+             !unpack<ItemResult>(result.text).found.empty();
+    };
+    const auto status = [&] { return status_text(); };
     while (state_.next < end) {
       const u64 last = std::min(end, strategy_->begin_batch(state_)) - 1;
-      if (!driver_.run_batch({state_.next, last}, work, emit, [&] { return status_text(); })) {
-        break;
-      }
+      if (!driver_.run_batch({state_.next, last}, work, emit, is_failure, status)) break;
     }
     driver_.clear_status();
   }

@@ -36,7 +36,11 @@ sim::hunt::Executor make_executor(SearchDriver& driver, const sim::hunt::HuntTar
       driver.record(report.evidence);
       return on_report(result.seed, report);
     };
-    return recipes.empty() || driver.run_batch({0, recipes.size() - 1}, work, emit, status);
+    const auto is_failure = [](const sim::SeedResult& result) {
+      return coverage_report_of(result).violation.has_value();
+    };
+    return recipes.empty() ||
+           driver.run_batch({0, recipes.size() - 1}, work, emit, is_failure, status);
   };
   return {.hunt_target = hunt_target, .run = run};
 }

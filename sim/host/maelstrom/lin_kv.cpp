@@ -50,9 +50,9 @@ ClientOutcome outcome_of_error(stores::Operation operation, const Json& body) {
 
 }  // namespace
 
-Json request_body(const stores::Request& request) {
+Json request_body(const stores::Request& request, u64 message_id) {
   Json body{{"type", request_type(request.operation)},
-            {"msg_id", request.id},
+            {"msg_id", message_id},
             {"key", json_of_text(request.key)}};
   if (request.operation == stores::Operation::write) body["value"] = json_of_text(request.value);
   if (request.operation == stores::Operation::cas) {

@@ -15,7 +15,7 @@ inline constexpr const char* kOnlyLinKv =
 
 /// A key or value that is valid JSON, such as 5 or [1,2], is sent as that. Other text is sent as a
 /// string.
-Json request_body(const stores::Request& request);
+Json request_body(const stores::Request& request, u64 message_id);
 
 struct ClientOutcome {
   enum class Kind : u8 { result, not_done, unknown };

@@ -1,6 +1,5 @@
-// Each request comes from a client of its own, named after the request's id. That id also tells
-// which node received the request. Any node may reply; the simulator then carries the reply to that
-// node, which alone is connected to the client.
+// A client's name tells which node receives its requests. Any node may reply; the simulator then
+// carries the reply to that node, which alone is connected to the client.
 #include "sim/host/maelstrom/lin_kv_node.hpp"
 
 #include <charconv>
@@ -11,6 +10,7 @@
 #include "sim/base/text/exact_json.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
+#include "sim/host/maelstrom/client_names.hpp"
 #include "sim/host/maelstrom/node_process.hpp"
 #include "sim/host/maelstrom/services.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
@@ -58,6 +58,7 @@ class LinKvNode final : public AnyStoreNode {
   LinKvNode(stores::Host& host, const stores::Start& start)
       : id_(start.id),
         nodes_(start.nodes),
+        is_restart_(start.restarted),
         polling_pause_(std::max(kPollingPauseMin, start.time_scale / kPollsPerTimeout)),
         timer_seed_(host.random(UINT64_MAX)),
         disk_(start),
@@ -80,7 +81,8 @@ class LinKvNode final : public AnyStoreNode {
       return run(host);
     }
     const Json reply = sim::parse_exact_json(bytes).value();
-    report_protocol_errors([&] { answer_client(host, reply["body"]); },
+    const u64 client = number_in_name(reply["dest"].get<std::string>(), 'c');
+    report_protocol_errors([&] { answer_client(host, client, reply["body"]); },
                            fmt::format("relays a reply from {}, which ", reply["src"].dump()));
   }
 
@@ -88,9 +90,10 @@ class LinKvNode final : public AnyStoreNode {
     process_.error_output().clear();
     if (!is_initialized_) return host.not_done(request.id, 0);
     const bool is_first_of_its_kind = std::ranges::none_of(
-        operations_, [&](const auto& other) { return other.second == request.operation; });
-    operations_[request.id] = request.operation;
-    queue_input(fmt::format("c{}", request.id), request_body(request));
+        operations_, [&](const auto& other) { return other.second.kind == request.operation; });
+    operations_[request.id] = {.kind = request.operation};
+    const auto [client, message_id] = clients_.assign(request.id);
+    queue_input(fmt::format("c{}", client), request_body(request, message_id));
     try {
       run(host);
     } catch (sim::NodeFailure& failure) {
@@ -190,13 +193,9 @@ class LinKvNode final : public AnyStoreNode {
     if (const u64 node = number_in_name(destination, 'n'); 1 <= node && node <= nodes_) {
       return send_to(node);
     }
-    if (const u64 request = number_in_name(destination, 'c');
-        1 <= request % 10 && request % 10 <= nodes_) {
-      if (const Json& answered = expect_member(body, "in_reply_to"); answered != request) {
-        program::throw_invalid_value(answered, "\"in_reply_to\" for " + destination,
-                                     fmt::format("{}, the msg_id of its request", request));
-      }
-      return request % 10 == id_ ? answer_client(host, body) : send_to(request % 10);
+    if (const u64 client = number_in_name(destination, 'c');
+        1 <= client % 10 && client % 10 <= nodes_) {
+      return client % 10 == id_ ? answer_client(host, client, body) : send_to(client % 10);
     }
     if (destination == kInitClient) return finish_initialization(body);
     if (destination == "snowflk") return handle_assertion(host, body);
@@ -222,25 +221,45 @@ class LinKvNode final : public AnyStoreNode {
     is_initialized_ = true;
   }
 
-  void answer_client(stores::Host& host, const Json& body) {
-    const auto request = operations_.find(body["in_reply_to"].get<u64>());
-    if (request == operations_.end()) return;  // It was sent before a restart.
-    const ClientOutcome outcome = outcome_of_reply(request->second, body);
-    switch (outcome.kind) {
-      case ClientOutcome::Kind::result: return host.reply(request->first, outcome.result);
-      case ClientOutcome::Kind::not_done: return host.not_done(request->first, 0);
-      case ClientOutcome::Kind::unknown: operations_.erase(request);  // The client times out.
+  void answer_client(stores::Host& host, u64 client, const Json& body) {
+    const Json& message_id = expect_member(body, "in_reply_to");
+    const std::vector<u64>* const requests = clients_.requests_of(client);
+    if (requests == nullptr && is_restart_) return;  // It may have connected before the restart.
+    if (requests == nullptr) {
+      throw NodeProtocolError{fmt::format("replies to c{}, which has sent no request", client)};
     }
+    if (!message_id.is_number_unsigned() || message_id == 0 || message_id > requests->size()) {
+      program::throw_invalid_value(message_id, fmt::format("\"in_reply_to\" for c{}", client),
+                                   fmt::format("{}, the msg_id of its request", requests->size()));
+    }
+    const auto operation = operations_.find((*requests)[message_id.get<u64>() - 1]);
+    if (operation == operations_.end()) return;
+    auto& [request, state] = *operation;
+    const ClientOutcome outcome = outcome_of_reply(state.kind, body);
+    if (outcome.kind == ClientOutcome::Kind::unknown) {
+      operations_.erase(operation);  // The client times out.
+      return;
+    }
+    if (!std::exchange(state.is_answered, true)) clients_.release(client);
+    if (outcome.kind == ClientOutcome::Kind::result) return host.reply(request, outcome.result);
+    host.not_done(request, 0);
   }
+
+  struct OperationState {
+    stores::Operation kind = stores::Operation::read;
+    bool is_answered = false;
+  };
 
   u32 id_;
   u32 nodes_;
+  bool is_restart_;
   stores::Time polling_pause_;
   u64 timer_seed_;
   bool is_initialized_ = false;
   u64 messages_received_ = 0;
-  std::string input_;                            // the lines for the next step
-  std::map<u64, stores::Operation> operations_;  // by request id
+  std::string input_;                         // the lines for the next step
+  std::map<u64, OperationState> operations_;  // by request id
+  ClientNames clients_;
   DiskService disk_;
   NodeProcess process_;
 };

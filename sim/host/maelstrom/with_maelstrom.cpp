@@ -8,43 +8,53 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
+#include "sim/base/workers.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/maelstrom/launchers.hpp"
 #include "sim/host/maelstrom/lin_kv_node.hpp"
+#include "sim/systems/maelstrom/maelstrom_faults.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
+#include "sim/systems/user/time_scale.hpp"
 
 namespace snowflk::host {
 namespace {
 
-constexpr auto kMaelstromFaultNames =
-    std::to_array<std::string_view>({"duplicates", "pauses", "drift", "crashes", "restarts"});
-
-/// Sorts the names of --faults, and removes repeated ones.
-OrExit<std::vector<std::string_view>> parse_maelstrom_faults(
-    const std::vector<std::string>& names) {
+/// Checks the names of --faults or --no-faults, and appends the arguments that repeat them.
+OrExit<void> check_fault_names(const char* flag, const std::vector<std::string>& names,
+                               std::vector<std::string>& words) {
   for (const std::string& name : names) {
-    if (std::ranges::count(kMaelstromFaultNames, name) != 0) continue;
-    return usage_error(
-        "--faults: expected {}, found '{}'; partitions, delay and loss are always on",
-        fmt::join(kMaelstromFaultNames, ", "), sim::printable(name, 60));
+    if (std::ranges::count(sim::kMaelstromFaultNames, name) != 0) continue;
+    return usage_error("{}: expected {}, found '{}'; partitions, delay and loss are always on",
+                       flag, fmt::join(sim::kMaelstromFaultNames, ", "), sim::printable(name, 60));
   }
-  std::vector<std::string_view> faults;
-  std::ranges::copy_if(kMaelstromFaultNames, std::back_inserter(faults),
-                       [&](std::string_view name) { return std::ranges::count(names, name) != 0; });
-  return faults;
+  if (!names.empty()) words.insert(words.end(), {flag, fmt::format("{}", fmt::join(names, ","))});
+  return {};
 }
 
-stores::Survives maelstrom_fault_model(const std::vector<std::string_view>& faults) {
-  const auto has = [&](std::string_view name) { return std::ranges::count(faults, name) != 0; };
-  const u32 down_for_good = has("crashes") ? stores::kMinority : 0;
-  return {.down = has("restarts") ? stores::kAll : down_for_good,
-          .down_for_good = down_for_good,
-          .restarts = has("restarts"),
-          .duplicates = has("duplicates"),
-          .pauses = has("pauses"),
-          .clock_jumps = false,
-          .drift_ppm = has("drift") ? stores::Survives{}.drift_ppm : 0};
+/// Runs the program in a worker, because it may crash or hang.
+bool uses_its_disk(const AnyProtocol& program) {
+  const auto result = sim::run_isolated([&] {
+    sim::discard_stderr();
+    return sim::writes_to_disk(*sim::with_maelstrom_faults(program, "")) ? "yes" : "no";
+  });
+  return result && result->text == "yes";
+}
+
+/// The default faults with --faults and --no-faults applied, separated by commas.
+std::string chosen_faults(const AnyProtocol& program, const ProgramOptions& options) {
+  const auto is_removed = [&](std::string_view name) {
+    return std::ranges::count(options.removed_faults, name) != 0;
+  };
+  std::vector<std::string_view> names;
+  for (const std::string_view name : sim::kMaelstromFaultNames) {
+    if (is_removed(name)) continue;
+    if (std::ranges::count(options.added_faults, name) != 0 || name == "pauses" ||
+        name == "crashes" || (name == "restarts" && uses_its_disk(program))) {
+      names.push_back(name);
+    }
+  }
+  return fmt::format("{}", fmt::join(names, ","));
 }
 
 void discard_launchers() { maelstrom::launchers_instance()->clear(); }
@@ -54,10 +64,9 @@ void discard_launchers() { maelstrom::launchers_instance()->clear(); }
 Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Action& action) {
   auto words = prepare_program_options(target, options);
   if (!words) return words.error();
-  const auto faults = parse_maelstrom_faults(options.maelstrom_faults);
-  if (!faults) return faults.error();
-  const std::string faults_text = fmt::format("{}", fmt::join(*faults, ","));
-  if (!faults->empty()) words->insert(words->end(), {"--faults", faults_text});
+  auto checked = check_fault_names("--faults", options.added_faults, *words);
+  if (checked) checked = check_fault_names("--no-faults", options.removed_faults, *words);
+  if (!checked) return checked.error();
 
   std::at_quick_exit(discard_launchers);  // Reaps the programs when a worker exits.
   try {
@@ -68,18 +77,16 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
     fmt::print(stderr, "{}", sim::format_stderr_tail(failure.printed));
     return Exit::usage;
   }
-  const AnyStore store{.start = maelstrom::start_lin_kv_node,
-                       .has_cas = true,
-                       .survives = maelstrom_fault_model(*faults)};
+  const AnyStore store{.start = maelstrom::start_lin_kv_node, .has_cas = true};
   const AnyProtocol program{.name = "the program",
                             .messages = {std::string{sim::kAnyMessageName}},
                             .describe = maelstrom::describe_message,
                             .command = options.command,
                             .renew = [] { maelstrom::launchers_instance()->renew(); },
                             .store = &store,
-                            .maelstrom_faults = faults_text.c_str(),
                             .system = &sim::maelstrom_system()};
-  const UserCodeGuard code{program, *std::move(words)};
+  const UserCodeGuard code{*sim::with_maelstrom_faults(program, chosen_faults(program, options)),
+                           *std::move(words)};
   return action(code.target());
 }
 

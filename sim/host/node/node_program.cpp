@@ -128,9 +128,10 @@ u32 parse_node_count(const Json& value, std::string_view name) {
 
 stores::Survives parse_fault_model(const Json& fault_model) {
   if (!fault_model.is_object()) throw_invalid_value(fault_model, "\"survives\"", "an object");
-  reject_unknown_keys(fault_model,
-                      {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
-                       "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
+  reject_unknown_keys(
+      fault_model, {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
+                    "pauses", "clock_jumps", "drift_ppm", "delay", "served_within", "partial_steps",
+                    "repeated_values", "any_text"});
   const auto read_field = [&](const char* key, auto& member, auto read) {
     if (fault_model.contains(key)) member = read(fault_model[key], fmt::format("\"{}\"", key));
   };
@@ -148,6 +149,9 @@ stores::Survives parse_fault_model(const Json& fault_model) {
   });
   read_field("delay", survives.delay, expect_duration);
   read_field("served_within", survives.served_within, expect_duration);
+  read_field("partial_steps", survives.partial_steps, expect_bool);
+  read_field("repeated_values", survives.repeated_values, expect_bool);
+  read_field("any_text", survives.any_text, expect_bool);
   return survives;
 }
 

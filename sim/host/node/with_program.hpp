@@ -16,8 +16,9 @@ struct ProgramOptions {
   std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
-  bool is_maelstrom = false;                  // The command was given with --maelstrom.
-  std::vector<std::string> maelstrom_faults;  // --faults
+  bool is_maelstrom = false;                // The command was given with --maelstrom.
+  std::vector<std::string> added_faults;    // --faults
+  std::vector<std::string> removed_faults;  // --no-faults
 };
 
 /// Checks the options that --node and --maelstrom share, and sets `options.timeout`. Returns the

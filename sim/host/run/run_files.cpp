@@ -187,6 +187,7 @@ bool run_and_write_files(const LoadedScenario& loaded, u64 seed, const RunFiles&
     watchers.add(file.get());
   }
   run = run_with_crash_guard(loaded, seed, &watchers);
+  check_global_state_in_worker(seed_runner(loaded, false), run);
   bool written = true;
   for (const auto& file : files) {
     file->finish(run);

@@ -103,7 +103,12 @@ std::string coverage_hit_lines(const Target& target, const sim::StateCounts& rea
 std::string_view verdict_of(const CompletedRun& run) {
   if (!run.crash.empty()) return "assertion";
   if (run.rerun_mismatch) return "nondeterminism";
-  return run.result.violation ? name_of(run.result.violation->kind) : "pass";
+  if (run.result.violation) return name_of(run.result.violation->kind);
+  return is_inconclusive(run) ? "inconclusive" : "pass";
+}
+
+bool is_inconclusive(const CompletedRun& run) {
+  return exit_code_for(run) == Exit::pass && !assess(run.result.evidence).inconclusive.empty();
 }
 
 Exit exit_code_for(const CompletedRun& run) {
@@ -246,14 +251,12 @@ std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, 
   return (json ? json_object(loaded, run) : failure_lines(loaded, run) + verdict_line(run)) + '\n';
 }
 
-std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
-                        const Assessment* assessment) {
-  const bool is_inconclusive = assessment != nullptr && !assessment->inconclusive.empty();
+std::string json_object(const LoadedScenario& loaded, const CompletedRun& run) {
   std::string out;
   trace::JsonWriter json{out};
   json.begin_object()
       .member("seed", run.result.seed)
-      .member("verdict", is_inconclusive ? "inconclusive" : verdict_of(run))
+      .member("verdict", verdict_of(run))
       .member("property", property_of(run))
       .member("sentence", failure_message_of(run))
       .member("excuse", run.result.convergence_skip_reason)
@@ -277,7 +280,10 @@ std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
   write_coverage_hits(loaded.target, run.result.reached, json);
   write_faults(loaded, run, json);
   write_evidence(run.result.evidence, json);
-  if (assessment != nullptr) write_assessment(*assessment, json);
+  if (const Assessment assessment = assess(run.result.evidence);
+      exit_code_for(run) == Exit::pass && assessment != Assessment{}) {
+    write_assessment(assessment, json);
+  }
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
@@ -316,20 +322,16 @@ Exit report_single_run(const LoadedScenario& loaded, const CompletedRun& run, bo
   out.flush();
   log_if_failed(loaded, run);
   const bool passed = exit_code_for(run) == Exit::pass;
-  const Assessment assessment = passed ? assess(run.result.evidence) : Assessment{};
-  const Exit exit = passed ? report_assessment(assessment) : exit_code_for(run);
+  const Exit exit = passed ? report_assessment(assess(run.result.evidence)) : exit_code_for(run);
   Summary evidence_line;
   add_evidence(run.result.evidence, evidence_line.words(" tested:"));
-  std::string verdict = verdict_line(run);
-  if (exit != exit_code_for(run)) verdict.replace(0, verdict.find(' '), "verdict=inconclusive");
+  const std::string verdict = verdict_line(run);
   log_summary(evidence_line.line(false) + '\n' + verdict);
   if (!json && run.crash.empty()) out.line(evidence_line.line(false));
   if (!json && !run.result.unreached_deviation.empty()) {
     out.line("the run did not reach the situation under test: " + run.result.unreached_deviation);
   }
-  const bool has_caveats = exit != exit_code_for(run) || !assessment.warnings.empty();
-  out.line(json ? json_object(loaded, run, has_caveats ? &assessment : nullptr)
-                : failure_lines(loaded, run) + verdict);
+  out.line(json ? json_object(loaded, run) : failure_lines(loaded, run) + verdict);
   return out.finish(exit);
 }
 

@@ -32,9 +32,13 @@ struct CompletedRun {
                 fault_coverage, failure_file, page, repro_command_override);
 };
 
-/// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".
+/// "pass", "inconclusive", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or
+/// "assertion".
 std::string_view verdict_of(const CompletedRun& run);
+/// Exit::pass if the run has no violation, even if it is inconclusive.
 Exit exit_code_for(const CompletedRun& run);
+/// Whether the run has no violation, but tested too little to pass.
+bool is_inconclusive(const CompletedRun& run);
 /// The name of the property that does not hold; empty on a pass.
 std::string property_of(const CompletedRun& run);
 std::string failure_message_of(const CompletedRun& run);
@@ -64,9 +68,7 @@ std::string faults_line(const LoadedScenario& loaded, const CompletedRun& run);
 std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run);
 /// failure_lines() and the verdict line, or the JSON object, with a final line break.
 std::string result_lines(const LoadedScenario& loaded, const CompletedRun& run, bool json);
-/// Formats the run as JSON. Single-run commands pass `assessment`, to include its warnings.
-std::string json_object(const LoadedScenario& loaded, const CompletedRun& run,
-                        const Assessment* assessment = nullptr);
+std::string json_object(const LoadedScenario& loaded, const CompletedRun& run);
 
 sim::trace_file::Identity identity_of(const LoadedScenario& loaded, u64 seed);
 sim::trace_file::TraceFooter trace_footer_of(const CompletedRun& run);

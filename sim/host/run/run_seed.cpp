@@ -3,9 +3,13 @@
 #include <chrono>
 
 #include "sim/base/user/node_failure.hpp"
+#include "sim/base/workers.hpp"
+#include "sim/engine/state/pack.hpp"
 #include "sim/host/base/crash_guard.hpp"
 #include "sim/host/base/current_run.hpp"
+#include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/user_code.hpp"
+#include "sim/scenario/run/twice.hpp"
 
 namespace snowflk::host {
 
@@ -26,6 +30,26 @@ CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
                                   sim::scenario::Watcher* watcher) {
   const CrashGuard crash_guard;
   return run_timed(loaded, seed, watcher);
+}
+
+bool may_have_global_state(const CompletedRun& run) {
+  return exit_code_for(run) == Exit::pass && run.result.isolation != sim::Isolation::none;
+}
+
+void check_global_state_in_worker(const RunSeed& run_seed, CompletedRun& run) {
+  if (!may_have_global_state(run)) return;
+  const auto repeat = [&] {
+    sim::discard_stderr();
+    return pack(run_seed(run.result.seed, sim::scenario::kIsolatedRunSettings).result);
+  };
+  const auto isolated = sim::run_isolated(repeat, [] { return !StopSignals::was_requested(); });
+  if (!isolated) return;
+  if (isolated->status != sim::RunStatus::finished) {
+    run.crash = isolated->text;
+    return;
+  }
+  run.rerun_mismatch =
+      check_global_state(run.result, unpack<sim::scenario::RunResult>(isolated->text));
 }
 
 RunSeed seed_runner(const LoadedScenario& loaded, bool with_fault_coverage) {

@@ -23,6 +23,12 @@ CompletedRun run_timed(const LoadedScenario& loaded, u64 seed, sim::scenario::Wa
 /// Like run_timed(), but recovers from a crash in user code. Only for single-run commands.
 CompletedRun run_with_crash_guard(const LoadedScenario& loaded, u64 seed,
                                   sim::scenario::Watcher* watcher);
+
+/// Whether the run has no violation, and its nodes could have shared global variables.
+bool may_have_global_state(const CompletedRun& run);
+/// If so, repeats it with isolated nodes, and adds any difference to `run`.
+void check_global_state_in_worker(const RunSeed& run_seed, CompletedRun& run);
+
 /// Runs seeds with run_timed(), optionally counting fault coverage. It borrows `loaded`.
 RunSeed seed_runner(const LoadedScenario& loaded, bool with_fault_coverage);
 

@@ -1,17 +1,19 @@
 #include "sim/host/run/verdict.hpp"
 
 #include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include "sim/host/base/command_log.hpp"
 
 namespace snowflk::host {
 namespace {
 
-// Minimum sample sizes for warnings. Smaller samples are often skewed by chance.
+// Minimum sample sizes for warnings. A warning makes a result inconclusive, so a correct system
+// must not get one by chance. What follows from a declaration needs no sample: see evidence_of().
 constexpr u64 kMinRunsForRatios = 20;
-constexpr u64 kMinRunsForStates = 50;
-constexpr u64 kMinRandomRunsForReplyWarning = 5;
+constexpr u64 kMinRunsForStates = 500;
 constexpr u64 kMinOperationsForRatios = 100;
 constexpr u64 kMinOperationsForNoReplyWarning = 10;
 
@@ -50,17 +52,8 @@ void assess_faults(const Evidence& evidence, std::vector<std::string>& warnings)
         "or check for nodes that stay \"recovering\": they count as down",
         evidence.crash_runs, evidence.crash_planned_runs));
   }
-  if (evidence.random_runs < kMinRunsForRatios) return;
-  const auto fault_occurred = [&](const char* kind) { return evidence.faults.contains(kind); };
-  if (std::ranges::none_of(std::array{"process_crash", "machine_crash", "partition", "pause"},
-                           fault_occurred)) {
-    warnings.emplace_back(
-        "no run had a crash, a partition or a pause; allow more faults in \"survives\"");
-  } else if (evidence.all_fault_runs >= kMinRunsForRatios && evidence.crash_planned_runs == 0) {
-    warnings.emplace_back(
-        "no run had random crashes, so failover and recovery were not tested; raise \"down\" in "
-        "\"survives\"");
-  } else if (evidence.elections_won != 0 && evidence.elections_won <= evidence.runs) {
+  if (evidence.all_fault_runs >= kMinRunsForRatios && evidence.elections_won != 0 &&
+      evidence.elections_won <= evidence.runs) {
     warnings.push_back(
         fmt::format("{} runs elected only {} leaders, so leader changes were hardly tested; check "
                     "the election timeout, or raise --time-scale",
@@ -109,7 +102,7 @@ void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings)
                     "see the violations",
                     evidence.waived_runs, evidence.runs));
   }
-  if (evidence.random_runs != 0 && evidence.excused_runs * 2 > evidence.runs) {
+  if (evidence.all_fault_runs != 0 && evidence.excused_runs * 2 > evidence.runs) {
     warnings.push_back(
         fmt::format("disk faults left no majority in {} of {} runs, so recovery was hardly tested; "
                     "inject fewer disk faults",
@@ -133,22 +126,23 @@ Assessment assess(const Evidence& evidence) {
   } else if (evidence.unchecked_runs == evidence.runs) {
     result.inconclusive = "the linearizability checker reached its limit in every run";
   } else {
-    const bool is_small_sample =
-        evidence.random_runs != 0 && evidence.runs < kMinRandomRunsForReplyWarning;
+    const bool is_small_sample = evidence.random_runs != 0 && evidence.runs < kMinRunsForRatios;
     if (evidence.client_runs != 0 && !is_small_sample) {
       assess_reply_rates(evidence, result.warnings);
     }
     assess_faults(evidence, result.warnings);
     assess_coverage(evidence, result.warnings);
     assess_checks(evidence, result.warnings);
+    if (is_strict() && !result.warnings.empty()) result.inconclusive = kUnacceptedWarning;
   }
   return result;
 }
 
 Exit report_assessment(const Assessment& assessment) {
   for (const std::string& warning : assessment.warnings) warn(warning);
-  if (assessment.inconclusive.empty()) return Exit::pass;
-  report_inconclusive(assessment.inconclusive);
+  if (assessment.inconclusive.empty() && !has_unaccepted_warning()) return Exit::pass;
+  report_inconclusive(assessment.inconclusive.empty() ? kUnacceptedWarning
+                                                      : assessment.inconclusive);
   return Exit::unfinished;
 }
 

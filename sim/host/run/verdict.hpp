@@ -3,6 +3,7 @@
 
 #include <string>
 #include <vector>
+
 #include "sim/host/base/exit_codes.hpp"
 #include "sim/host/base/summary.hpp"
 #include "sim/scenario/run/evidence.hpp"
@@ -12,8 +13,9 @@ namespace snowflk::host {
 using sim::scenario::Evidence;
 
 struct Assessment {
-  std::string inconclusive{};           // the reason if nothing was tested; otherwise empty
+  std::string inconclusive{};           // the reason if too little was tested; otherwise empty
   std::vector<std::string> warnings{};  // Each warning suggests a remedy.
+  friend bool operator==(const Assessment&, const Assessment&) = default;
 };
 
 /// Assesses runs that have all passed.

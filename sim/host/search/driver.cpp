@@ -21,12 +21,15 @@ namespace {
 
 constexpr u64 kMillion = 1'000'000;
 
+/// A search that only its budget ends is inconclusive with fewer runs.
+constexpr u64 kRunsWithinBudgetMin = 20;
+/// Besides the first run, so many of the first runs with a crash are checked for global state.
+constexpr u32 kEarlyGlobalStateChecks = 2;
+
 /// Whether a seed that runs twice is also checked for global state. That starts many processes, so
-/// by default only the first seeds and a fifth of the later ones are.
+/// by default only a fifth of them are.
 bool should_check_global_state(u64 seed, u32 rerun_ppm) {
-  constexpr u64 kEarlySeedCount = 100;
-  return rerun_ppm != kDefaultRerunPpm || seed < kEarlySeedCount ||
-         is_run_twice(seed, rerun_ppm / 5);
+  return is_run_twice(seed, rerun_ppm == kDefaultRerunPpm ? rerun_ppm / 5 : rerun_ppm);
 }
 
 CompletedRun to_completed_run(const sim::SeedResult& result) {
@@ -63,7 +66,7 @@ SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchOptions& opti
 }
 
 bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
-                             const std::function<bool(const sim::SeedResult&)>& on_result,
+                             const ResultTest& on_result, const ResultTest& is_failure,
                              const Status& status) {
   if (!started_at_) started_at_ = std::chrono::steady_clock::now();
   const auto timed_work = [&](u64 item) {
@@ -73,24 +76,35 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
     const std::string result = work(item);
     return pack(cpu_time_ns() - before) + result;
   };
-  bool should_continue = true;
-  const auto emit = [&](sim::SeedResult result) {
+  const auto without_cpu_time = [&](sim::SeedResult result) {
     if (policy_.budget_is_cpu_time && result.status == sim::RunStatus::finished) {
       summary_.cpu_ns += unpack<u64>(result.text.substr(0, sizeof(u64)));
       result.text.erase(0, sizeof(u64));
     }
-    should_continue = on_result(result);
+    return result;
+  };
+  bool wants_results = true;
+  bool should_continue = true;
+  const auto emit = [&](const sim::SeedResult& result) {
+    wants_results = on_result(without_cpu_time(result));
     if (policy_.interactive) {
       status_.show(status, !policy_.is_open_ended && result.seed == items.last);
     }
-    return should_continue = should_continue && !(policy_.budget_is_cpu_time && is_budget_spent());
+    return should_continue = wants_results && !(policy_.budget_is_cpu_time && is_budget_spent());
   };
   const auto poll = [&] {
     if (policy_.interactive) status_.show([text = status()] { return text; });
     return should_continue = !interrupted() && (policy_.budget_is_cpu_time || !is_budget_spent());
   };
+  const auto emit_waiting = [&](const sim::SeedResult& waiting) {
+    if (!wants_results) return;
+    const sim::SeedResult result = without_cpu_time(waiting);
+    if (is_failure(result)) wants_results = on_result(result);
+  };
   const u64 jobs = std::clamp<u64>(options_.jobs, 1, size_of(items));
-  if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return should_continue;
+  if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll, emit_waiting)) {
+    return should_continue;
+  }
   failed_to_start_ = true;
   if (policy_.interactive) print_error("no worker process could be started");
   return false;
@@ -111,16 +125,22 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed&
     CompletedRun run = run_seed(seed, sim::scenario::kFirstRunSettings);
     const CompletedRun second_run = run_seed(seed, sim::scenario::kSecondRunSettings);
     run.rerun_mismatch = sim::scenario::compare_repeated_runs(run.result, second_run.result);
-    if (exit_code_for(run) == Exit::pass && run.result.isolation != sim::Isolation::none &&
-        should_check_global_state(seed, rerun_ppm)) {
+    if (may_have_global_state(run) && should_check_global_state(seed, rerun_ppm)) {
       run.rerun_mismatch = check_global_state(
           run.result, run_seed(seed, sim::scenario::kIsolatedRunSettings).result);
     }
     return pack(run);
   };
+  u32 early_checks_left = kEarlyGlobalStateChecks;
   const auto emit = [&](const sim::SeedResult& result) {
     CompletedRun run = to_completed_run(result);
-    run.twice = is_run_twice(run.result.seed, rerun_ppm);
+    run.twice = is_run_twice(result.seed, rerun_ppm);
+    const bool is_early_crash = early_checks_left > 0 && run.result.evidence.crashes() != 0;
+    if (is_early_crash) early_checks_left -= 1;
+    if (rerun_ppm != 0 && (result.seed == seeds.first || is_early_crash) &&
+        !(run.twice && should_check_global_state(result.seed, rerun_ppm))) {
+      check_global_state_in_worker(run_seed, run);
+    }
     const bool should_continue = on_result(run);
     record(run);
     // Stop after a hang, because every further seed might also run until the timeout.
@@ -134,7 +154,10 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed&
                           .failed = summary_.failed,
                           .elapsed = std::chrono::floor<std::chrono::milliseconds>(elapsed())});
   };
-  run_batch(seeds, work, emit, status);
+  const auto is_failure = [](const sim::SeedResult& result) {
+    return exit_code_for(to_completed_run(result)) != Exit::pass;
+  };
+  run_batch(seeds, work, emit, is_failure, status);
   clear_status();
 }
 
@@ -152,6 +175,14 @@ void SearchDriver::record(const CompletedRun& run) {
   }
   record(run.result.evidence);
   if (run.twice) summary_.twice += 1;
+  if (is_inconclusive(run)) summary_.inconclusive += 1;
+}
+
+u64 SearchDriver::passed() const {
+  const bool is_inconclusive =
+      summary_.failed == 0 &&
+      (has_unaccepted_warning() || !assess(summary_.evidence).inconclusive.empty());
+  return is_inconclusive ? 0 : summary_.passed - summary_.inconclusive;
 }
 
 std::string SearchDriver::failure_path(const std::string& name) const {
@@ -196,6 +227,10 @@ Exit SearchDriver::finish(Summary& line, bool complete, std::string_view suffix)
     assessment.inconclusive =
         fmt::format("no run was completed, so nothing was tested{}",
                     is_budget_spent() ? "; raise --budget, or check whether a node hangs" : "");
+  } else if (policy_.is_open_ended && is_budget_spent() && summary_.failed == 0 &&
+             summary_.runs() < kRunsWithinBudgetMin) {
+    assessment.warnings.push_back(fmt::format(
+        "the budget ended after only {} runs; raise --budget or --jobs", summary_.runs()));
   }
   out_.flush();
   const bool inconclusive = report_assessment(assessment) != Exit::pass;

@@ -48,7 +48,8 @@ struct SearchSummary {
 
   Evidence evidence{};
   // Only run_seeds() updates the fields below.
-  u64 twice = 0;  // runs that were repeated and compared
+  u64 inconclusive = 0;  // runs in `passed` that would be inconclusive on their own
+  u64 twice = 0;         // runs that were repeated and compared
   u64 events = 0;
   u64 not_run = 0;                                // this shard's remaining seeds
   std::map<std::string, u64> traces{};            // trace files written, by signature_of()
@@ -74,11 +75,13 @@ class SearchDriver {
   /// Starts from the totals that an earlier process saved, when resuming a search.
   void resume(const SearchSummary& earlier) { summary_ = earlier; }
 
+  using ResultTest = std::function<bool(const sim::SeedResult&)>;
   /// Calls `work` for each item in a worker, and `on_result` here with the results in order, until
-  /// it returns false. Returns whether the search may continue with another batch.
+  /// it returns false. If the budget or a signal ends the batch, `on_result` also gets the results
+  /// behind an unfinished item for which `is_failure` holds. Returns whether the search may
+  /// continue with another batch.
   bool run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
-                 const std::function<bool(const sim::SeedResult&)>& on_result,
-                 const Status& status);
+                 const ResultTest& on_result, const ResultTest& is_failure, const Status& status);
   /// Counts the verdict of an item of a batch.
   void record(Exit verdict);
   void record(const Evidence& evidence) { summary_.evidence.add(evidence); }
@@ -92,7 +95,8 @@ class SearchDriver {
   /// recorded after `on_result` has seen it. REQUIRES: there are no fewer seeds than shards.
   ///
   /// Some seeds run twice. The second run periodically continues from a copy of its world, and must
-  /// end with the same digest and state as the first.
+  /// end with the same digest and state as the first. Unless `rerun_ppm` is 0, a few of the first
+  /// runs and some later ones are also checked for global state.
   void run_seeds(sim::SeedRange seeds, u32 rerun_ppm, const RunSeed& run_seed,
                  const std::function<bool(CompletedRun&)>& on_result);
 
@@ -116,6 +120,8 @@ class SearchDriver {
   void clear_status() { status_.clear(); }
 
   [[nodiscard]] const SearchSummary& summary() const { return summary_; }
+  /// The runs to report as passed: none if the search as a whole is inconclusive.
+  [[nodiscard]] u64 passed() const;
   [[nodiscard]] const SearchOptions& options() const { return options_; }
   /// The time since the first batch began.
   [[nodiscard]] std::chrono::nanoseconds elapsed() const;

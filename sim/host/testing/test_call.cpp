@@ -247,6 +247,7 @@ bool is_hang(const SimResult& search_result) {
 
 SimResult first_failure(const Target& target, const TestCall& call) {
   CommandLog log;
+  log.is_strict = call.options.strict;
   const CurrentCommandLog current{&log};
   const auto run = load_test_scenario(target, call);
   if (!run) return make_sim_result("mistake", run.error());
@@ -271,10 +272,9 @@ SimResult first_failure(const Target& target, const TestCall& call) {
     Evidence warnings_only;
     warnings_only.warnings = evidence.warnings;
     const Assessment assessment = assess(call.property == nullptr ? evidence : warnings_only);
-    if (report_assessment(assessment) != Exit::pass ||
-        (call.options.strict && !log.warnings.empty())) {
+    if (report_assessment(assessment) != Exit::pass) {
       result.verdict = "inconclusive";
-      result.sentence = log.inconclusive.empty() ? log.warnings[0] : log.inconclusive;
+      result.sentence = log.inconclusive == kUnacceptedWarning ? log.warnings[0] : log.inconclusive;
     }
     Summary line;
     add_evidence(evidence, line);

@@ -186,6 +186,10 @@ class WorkerProcessPool {
     return true;
   }
 
+  [[nodiscard]] const std::map<u64, SeedResult>& waiting_results() const {
+    return pending_results_;
+  }
+
  private:
   bool spawn(Worker& worker) {
     int seed_socket[2];
@@ -326,11 +330,16 @@ void abort_worker_run(std::string_view text) {
 
 bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,
                const std::function<bool(const SeedResult&)>& emit,
-               const std::function<bool()>& keep_waiting) {
+               const std::function<bool()>& keep_waiting,
+               const std::function<void(const SeedResult&)>& emit_waiting) {
   SNOWFLK_ASSERT(range.first <= range.last);
   SNOWFLK_ASSERT(jobs >= 1);
   WorkerProcessPool pool{range, work};
-  return pool.start(jobs) && pool.run(emit, keep_waiting);
+  if (!pool.start(jobs) || !pool.run(emit, keep_waiting)) return false;
+  for (const auto& [seed, result] : pool.waiting_results()) {
+    if (emit_waiting) emit_waiting(result);
+  }
+  return true;
 }
 
 }  // namespace snowflk::sim

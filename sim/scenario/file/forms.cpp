@@ -144,7 +144,8 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
        "The command line of the node program under test. It is run only if passed with --node or "
        "--maelstrom"},
       {"maelstrom_faults", kTextShape,
-       "Marks the program as a Maelstrom node, and has the value of --faults that it needs"},
+       "Marks the program as a Maelstrom node, and lists its faults. They replace the defaults, "
+       "--faults and --no-faults"},
       {"nodes_min", integer_shape(1, 9),
        "The smallest cluster that a swarm or shrinking may produce in protocol mode"},
       {"nodes_max", integer_shape(1, 9),
@@ -182,8 +183,6 @@ std::vector<Key> with_outcome_keys(std::vector<Key> keys) {
        "run that ends otherwise fails"},
       {"property", kTextShape,
        "The property that every run must violate, if the verdict is not pass"},
-      {"requires_all_steps", kBooleanShape,
-       "A run that skips a step of this recorded schedule is inconclusive. Written by sim migrate"},
       {"inconclusive", kTextShape,
        "Why a run of the file's seed is inconclusive even if it finds no violation. Written by "
        "sim migrate"},
@@ -219,7 +218,8 @@ const ObjectSchema& scenario_schema() {
            "The script is a recorded schedule. After each step, all unscripted events run at once. "
            "A step that finds nothing to act on is skipped"},
           {"lenient", kBooleanShape,
-           "Accept steps that have no effect, and starting logs of which a majority lacks a "
+           "Accept steps that have no effect, recorded steps that no longer apply, and starting "
+           "logs of which a majority lacks a "
            "committed entry"},
           {"quiesce_after_steps", kBooleanShape,
            "Run to quiescence after each step. Network and disk latencies are zero unless this "

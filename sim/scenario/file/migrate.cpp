@@ -217,8 +217,6 @@ std::optional<ParseError> migrate(Value& file, const AnyProtocol* user_code) {
   if (form == 1 && !is_recorded && has_any_key(file, {"script", "start"})) {
     file.set("lenient", boolean_value(true));
   }
-  // The simulator has changed since the schedule was recorded.
-  if (is_recorded) file.set("requires_all_steps", boolean_value(true));
   if (is_swarm && file.find("seed") != nullptr) {
     mark_world_as_lost(file, number_member<u64>(file, "seed", 0));
   }

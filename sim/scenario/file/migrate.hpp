@@ -12,9 +12,6 @@ struct AnyProtocol;
 
 namespace snowflk::sim::scenario {
 
-/// The value of the key "format".
-inline constexpr i64 kScenarioFormat = 3;
-
 /// Migrates an unvalidated `file` that has no "format": renames its keys, and spells out the
 /// defaults that it relied on. Whatever release it named, its nodes then run the current one.
 /// `user_code` is the user's Raft or store that the file will run, or null. Invalid values are left

@@ -295,12 +295,14 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
                                           const AnyProtocol* user_code) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
+  const bool lacks_format = !has_any_key(*file, {"format", "form", "release"});
   if (auto failure = migrate(*file, user_code)) return std::unexpected(*failure);
   if (auto failure = expand_padded_strings(*file)) return std::unexpected(*failure);
   Names names;
   Scenario scenario;
   scenario.type = names.type = &type;
   scenario.user_code = user_code;
+  scenario.lacks_format = lacks_format;
   scenario.mode = scenario.system().traits.fixed_mode.value_or(scenario.mode);
   names.custom_message_names = custom_message_names(user_code);
   if (auto failure = validate_top_level(*file, names)) return std::unexpected(*failure);

@@ -5,6 +5,7 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/base/properties.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
@@ -17,21 +18,23 @@ const char* maelstrom_faults_of(const AnyProtocol* user_code) {
   return user_code == nullptr ? nullptr : user_code->maelstrom_faults;
 }
 
-/// A file never starts a program, so the command line must name one that fits.
-std::optional<ParseError> check_program_keys(const Value& file, const Scenario& scenario) {
+/// A file never starts a program, so the command line must name one that fits. A saved run of a
+/// Maelstrom program keeps its own faults, whatever the defaults and flags are now.
+std::optional<ParseError> read_program_keys(const Value& file, Scenario& scenario) {
   constexpr std::size_t kShownBytes = 300;
   const std::string program = printable(text_member(file, "program"), kShownBytes);
-  const char* const given_faults = maelstrom_faults_of(scenario.user_code);
-  if (const Value* faults = file.find("maelstrom_faults");
-      faults != nullptr && (given_faults == nullptr || faults->text != given_faults)) {
-    return error_at_key(
-        file, "maelstrom_faults",
-        fmt::format("this scenario tests the Maelstrom program `{}`: give the command with "
-                    "--maelstrom, {}",
-                    program,
-                    faults->text.empty()
-                        ? "and no --faults"
-                        : "and add --faults " + printable(faults->text, kShownBytes)));
+  if (const Value* faults = file.find("maelstrom_faults")) {
+    if (maelstrom_faults_of(scenario.user_code) == nullptr) {
+      return error_at_key(file, "maelstrom_faults",
+                          fmt::format("this scenario tests the Maelstrom program `{}`: give the "
+                                      "command with --maelstrom",
+                                      program));
+    }
+    scenario.user_code =
+        scenario.system().nodes->with_named_faults(scenario.user_code, faults->text);
+    if (scenario.user_code != nullptr) return std::nullopt;
+    return error_at_key(file, "maelstrom_faults",
+                        "expected a part of \"duplicates,pauses,drift,crashes,restarts\"");
   }
   if (file.find("program") == nullptr || scenario.user_code != nullptr) {
     return std::nullopt;
@@ -47,7 +50,7 @@ std::optional<ParseError> check_program_keys(const Value& file, const Scenario& 
 }  // namespace
 
 std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario) {
-  if (auto error = check_program_keys(file, scenario)) return error;
+  if (auto error = read_program_keys(file, scenario)) return error;
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
     const std::string reason = scenario.system().scripts->unsupported_key(key);
     if (file.find(key) != nullptr && !reason.empty()) return error_at_key(file, key, reason);

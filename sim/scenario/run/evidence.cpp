@@ -43,20 +43,65 @@ void warn_if_unreplicated(const World& world, Evidence& evidence) {
       "tested; use --nodes 1 for a single server";
 }
 
+/// The steps that found nothing to act on, other than optional ones.
+std::vector<const Step*> skipped_steps_of(const RunState& run) {
+  const std::vector<Step>& script = run.scenario->script;
+  std::vector<const Step*> skipped;
+  for (const std::size_t at : run.skipped_step_indexes) {
+    if (at < script.size() && !script[at].optional) skipped.push_back(&script[at]);
+  }
+  return skipped;
+}
+
 /// A recorded schedule skips the steps that do not apply, so it can pass without reaching its bug.
 void warn_if_steps_skipped(const RunState& run, Warnings& warnings) {
-  const std::vector<Step>& script = run.scenario->script;
-  if (!run.scenario->recorded || run.scenario->verdict || run.violation) return;
-  std::vector<std::size_t> skipped = run.skipped_step_indexes;
-  std::erase_if(skipped,
-                [&](std::size_t at) { return at >= script.size() || script[at].optional; });
+  const Scenario& scenario = *run.scenario;
+  if (!scenario.recorded || scenario.lenient || scenario.verdict || run.violation) return;
+  const std::vector<const Step*> skipped = skipped_steps_of(run);
   if (skipped.empty()) return;
-  const bool is_required = bool_member(run.scenario->file, "requires_all_steps", false);
-  warnings[is_required ? kInconclusiveWarning : "stale_schedule"] = fmt::format(
+  warnings["stale_schedule"] = fmt::format(
       "{} of the {} recorded steps no longer apply and were skipped, the first in line {}, so this "
-      "schedule may have tested nothing. Reproduce and record the failure again; if a bug fix "
-      "explains the skipped steps, mark them \"optional\": true",
-      skipped.size(), script.size(), script[skipped[0]].line);
+      "schedule may have tested nothing. Search for the failure again. If your fix explains the "
+      "skipped steps, mark them \"optional\": true, or add \"lenient\": true to the file",
+      skipped.size(), scenario.script.size(), skipped[0]->line);
+}
+
+/// A file that names no format is read as release 0.1 wrote it, but it may be new.
+void warn_if_format_matters(const RunState& run, Warnings& warnings) {
+  const Scenario& scenario = *run.scenario;
+  if (!scenario.lacks_format || scenario.recorded || scenario.swarm || scenario.verdict) return;
+  const bool depends_on_timeouts =
+      scenario.user_code == nullptr && !(scenario.script.empty() && scenario.expect.empty());
+  if (!depends_on_timeouts && skipped_steps_of(run).empty()) return;
+  warnings["no_format"] = fmt::format(
+      "this file has no \"format\", so it ran with the rules of release 0.1: shorter timeouts than "
+      "a server has, and no error for a step without effect. Add \"format\": {} to a new file, or "
+      "convert an old one with sim migrate",
+      kScenarioFormat);
+}
+
+/// Finds a fault that the file enables, but that its other options rule out. A saved world, which
+/// has a seed, may list such faults.
+void warn_if_fault_is_impossible(const RunState& run, Warnings& warnings) {
+  const WorldOptions& options = run.world.options();
+  if (run.scenario->swarm || run.scenario->file.find("seed") != nullptr) return;
+  for (const FaultClassSpec& spec : kFaultClassSpecs) {
+    if (options.faults.*spec.every == Duration{0} || run.world.faults().counted(spec.kind) != 0) {
+      continue;
+    }
+    std::string_view need;
+    if (spec.target_kind == FaultTarget::damaged_node &&
+        options.faults.corruptible_nodes_max == 0) {
+      need = "\"corruptible_nodes_max\"";
+    } else if (spec.kind == FaultClass::upgrade &&
+               lowest_initial_version(options) == wire::kProtocolVersion) {
+      need = "nodes of the previous release in \"versions\"";
+    } else {
+      continue;
+    }
+    warnings["impossible_fault"] =
+        fmt::format("{}_every injects nothing without {}", name_of(spec.kind), need);
+  }
 }
 
 }  // namespace
@@ -122,11 +167,12 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   const bool has_clients = options.workload.clients != 0 && options.workload.operations != 0;
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   const bool is_random = scenario.swarm && scenario.script.empty();
+  const bool has_all_faults = is_random && options.scope.stage == Stage::everything;
   Evidence evidence{
       .runs = 1,
-      .random_runs = count(is_random),
-      .all_fault_runs = count(is_random && options.scope.stage == Stage::everything &&
-                              options.system->faults->expects_crashes(options)),
+      .random_runs =
+          count(is_random || (scenario.script.empty() && scenario.file.find("faults") != nullptr)),
+      .all_fault_runs = count(has_all_faults),
       .client_runs = count(has_clients && !scenario.verdict &&
                            !bool_member(scenario.file, "expects_unavailability", false)),
       .crash_planned_runs = count(plans_crashes),
@@ -153,6 +199,13 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   for (auto& [kind, message] : evidence.warnings) {
     message += fmt::format(" (seed {})", options.seed);
   }
+  if (has_all_faults && options.system->faults->misses_crashes(options)) {
+    evidence.warnings["no_crashes"] =
+        "no node may crash, so failover and recovery were not tested; raise \"down\" in "
+        "\"survives\", or use more nodes";
+  }
+  warn_if_format_matters(run, evidence.warnings);
+  warn_if_fault_is_impossible(run, evidence.warnings);
   // A saved file is only expected to apply to the seed that it names.
   if (scenario.file.find("seed") != nullptr && scenario.seed != options.seed) return evidence;
   if (!unreached_deviation.empty()) {

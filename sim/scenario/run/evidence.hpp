@@ -32,8 +32,8 @@ inline constexpr const char* kInconclusiveWarning = "inconclusive";
 /// What one run exercised, or the sum over many runs.
 struct Evidence {
   u64 runs = 0;
-  u64 random_runs = 0;         // randomly generated runs without a script
-  u64 all_fault_runs = 0;      // random runs whose faults --stage did not restrict
+  u64 random_runs = 0;         // runs with random faults and without a script
+  u64 all_fault_runs = 0;      // generated runs whose faults --stage did not restrict
   u64 client_runs = 0;         // runs with a workload whose replies are checked
   u64 crash_planned_runs = 0;  // runs with random crashes enabled
   u64 crash_runs = 0;          // runs with random crashes enabled in which a node crashed

@@ -281,6 +281,14 @@ void finish(RunState& run) {
 
 RunResult run_with_options(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
                            BranchExplorer* explorer, const RunSettings& settings) {
+  if (settings.isolates_nodes && options.user_code != nullptr && options.user_code->copyable) {
+    // A copy would share the global state, but a replay of the node's inputs reveals it.
+    AnyProtocol replayed_code = *options.user_code;
+    replayed_code.copyable = false;
+    WorldOptions replayed_options = options;
+    replayed_options.user_code = &replayed_code;
+    return run_with_options(scenario, replayed_options, watcher, explorer, settings);
+  }
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
   start_run(run, settings);

@@ -41,6 +41,7 @@ std::span<const std::string_view> crash_trigger_names() {
       }
       all.push_back(std::string{side} + "reply");
     }
+    all.emplace_back("before call");
     return all;
   }();
   static const std::vector<std::string_view> kCrashTriggerViews{kCrashTriggerStrings.begin(),

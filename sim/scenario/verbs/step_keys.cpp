@@ -66,6 +66,8 @@ constexpr std::array kArgumentKeys{
     StepKey{"order", word_shape(kReleaseOrderNames), field<&HealArgs::order>,
             "The delivery order of messages buffered by \"jam\": as they were sent (kept), "
             "the last first (reversed), or at random (drawn)"},
+    StepKey{"nth", integer_shape(1, 1'000'000), field<&CrashArgs::nth>,
+            "With \"at\": the crash comes at the nth such action from now; 1 by default"},
     StepKey{"unsynced", word_shape(kUnsyncedWords), field<&CrashArgs::unsynced>,
             "Which unsynced data survives a power cut: all (kept), nothing (lost), or each "
             "sector at random (drawn)"},
@@ -134,9 +136,10 @@ std::span<const StepKey> argument_keys() {
   static const std::vector<StepKey> kKeys = [] {
     std::vector<StepKey> keys{kArgumentKeys.begin(), kArgumentKeys.end()};
     // Added here because crash_trigger_names() is built at run time.
-    keys.push_back(StepKey{
-        "at", word_shape(crash_trigger_names()), field<&CrashArgs::trigger>,
-        "Defers the crash until right before or after the node's next I/O action of this kind"});
+    keys.push_back(
+        StepKey{"at", word_shape(crash_trigger_names()), field<&CrashArgs::trigger>,
+                "Defers the crash until right before or after the node's next I/O action of this "
+                "kind. A call is any send, reply or write of a user's node"});
     return keys;
   }();
   return kKeys;

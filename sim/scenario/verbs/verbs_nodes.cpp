@@ -38,6 +38,7 @@ void arm_deferred_crash(RunState& run, const Step& step, NodeId node, CrashKind 
   const auto& crash = step.args<CrashArgs>();
   const CrashTrigger crash_trigger{.node = node,
                                    .effect = crash.trigger.substr(crash.trigger.find(' ') + 1),
+                                   .nth = static_cast<u32>(crash.nth),
                                    .before = crash.trigger.starts_with("before"),
                                    .crash = kind,
                                    .unsynced = unsynced_policy(crash),
@@ -70,9 +71,12 @@ std::string describe_crash_step(const RunState& run, const Step& step) {
                        format_step_nodes(run, step));
   }
   const auto space_pos = crash.trigger.find(' ');
-  return fmt::format("{} {} its next {}: {}", process ? "will be killed" : "power will be cut",
-                     crash.trigger.substr(0, space_pos), crash.trigger.substr(space_pos + 1),
-                     format_step_nodes(run, step));
+  const std::string effect = crash.trigger.substr(space_pos + 1);
+  return fmt::format(
+      "{} {} {}: {}", process ? "will be killed" : "power will be cut",
+      crash.trigger.substr(0, space_pos),
+      crash.nth == 1 ? "its next " + effect : fmt::format("{} {} from now", effect, crash.nth),
+      format_step_nodes(run, step));
 }
 
 /// Whether a node is downgraded below a version that all nodes have run. That is unsupported,
@@ -278,13 +282,13 @@ std::string describe_clock_step(const RunState& run, const Step& step) {
 constexpr std::array kProcessVerbs{
     verb_spec<CrashArgs>(Verb::crash, "crash", kNodesShape, do_crash,
                          "Kills these processes, as kill -9 does; data in the page cache survives",
-                         {.optional_keys = {"at", "in_flight"},
+                         {.optional_keys = {"at", "nth", "in_flight"},
                           .is_fault = always,
                           .describe_step = describe_crash_step,
                           .must_change_world = true}),
     verb_spec<CrashArgs>(Verb::power_cut, "power_cut", kNodesShape, do_crash,
                          "Cuts the power of these machines; unsynced data may be lost",
-                         {.optional_keys = {"at", "unsynced", "keep", "in_flight"},
+                         {.optional_keys = {"at", "nth", "unsynced", "keep", "in_flight"},
                           .is_fault = always,
                           .describe_step = describe_crash_step}),
     verb_spec(

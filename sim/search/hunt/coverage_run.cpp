@@ -113,7 +113,8 @@ Recipe trunk_of(Recipe recipe) {
 
 /// Repeats some runs, to check that they are deterministic and use no global state.
 void check_by_repeating(const scenario::Scenario& world, const WorldOptions& options,
-                        u64 recipe_hash, scenario::RunResult& result, CoverageReport& report) {
+                        u64 recipe_hash, bool must_isolate, scenario::RunResult& result,
+                        CoverageReport& report) {
   const auto repeat = [&](const scenario::RunSettings& settings) {
     return run_with_options(world, options, nullptr, nullptr, settings);
   };
@@ -123,7 +124,7 @@ void check_by_repeating(const scenario::Scenario& world, const WorldOptions& opt
   }
   // Starting processes is slow, so only half of the repeated runs are also isolated.
   if (!report.violation && result.isolation != Isolation::none &&
-      recipe_hash % (u64{2} * tuning.runs_per_determinism_check) == 0) {
+      (must_isolate || recipe_hash % (u64{2} * tuning.runs_per_determinism_check) == 0)) {
     report.violation = check_global_state(result, repeat(scenario::kIsolatedRunSettings));
   }
   // A nondeterministic failure cannot be shrunk, so the nondeterminism is reported instead.
@@ -181,7 +182,10 @@ CoverageReport CoverageRunner::run(const Recipe& recipe, CoverageMap& reached) {
   const u64 recipe_hash = hash64(as_bytes(print(recipe)), 0);
   const System& system = system_of(target_.user_code, recipe.nodes->mode);
   const SearchTuning& tuning = system.tuning;
-  const bool checks_determinism = recipe_hash % tuning.runs_per_determinism_check == 0;
+  const bool must_isolate =
+      recipe.checks_global_state && isolation_of(target_.user_code) != Isolation::none;
+  const bool checks_determinism =
+      must_isolate || recipe_hash % tuning.runs_per_determinism_check == 0;
   const bool is_branch = recipe.shared_events != 0 && !checks_determinism;
   if (is_branch && !(prefix_ && prefix_->is_prefix_of(recipe))) {
     prefix_ = std::make_unique<SharedPrefix>(target_, recipe, with_digests_);
@@ -220,7 +224,7 @@ CoverageReport CoverageRunner::run(const Recipe& recipe, CoverageMap& reached) {
                 tuning.steps_per_work_unit;
   report.violation = result.violation;
   report.user_coverage_hits = result.reached;
-  check_by_repeating(world, options, recipe_hash, result, report);
+  check_by_repeating(world, options, recipe_hash, must_isolate, result, report);
   report.evidence = std::move(result.evidence);
   report.evidence.warnings.erase("missed");  // A short run may end before one of its forks.
   return report;

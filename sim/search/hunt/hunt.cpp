@@ -6,6 +6,8 @@ namespace snowflk::sim::hunt {
 namespace {
 
 constexpr u64 kRunsPerRound = 128;
+/// So many runs at the start are checked for global state, so that a short hunt finds it too.
+constexpr u64 kEarlyGlobalStateChecks = 4;
 /// While corpus entries remain, one run in so many is a new world.
 constexpr u64 kRunsPerNewWorld = 4;
 
@@ -68,6 +70,7 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
       const Recipe* const entry = corpus_entry_for(at, options);
       plans.push_back(entry != nullptr ? HuntPlanner::Plan{*entry} : planner.plan());
       recipes.push_back(plans.back().recipe);
+      recipes.back().checks_global_state = at < kEarlyGlobalStateChecks;
     }
     // Workers get a copy, so that one that is restarted in mid-round sees the same coverage.
     CoverageMap coverage_snapshot = covered_states;

@@ -55,6 +55,7 @@ struct Recipe {
   /// So many events repeat a run whose coverage is known, and are the same in the neighbouring
   /// recipes. This only saves work, so a corpus line omits it.
   u64 shared_events = 0;
+  bool checks_global_state = false;  // also omitted; other recipes are only sampled
 };
 
 std::string print(const Recipe& recipe);

@@ -84,6 +84,13 @@ void Recorder::record_healing(const World& world) {
 void Recorder::event(const World& world, const StepRecord& record) {
   record_healing(world);
   count_sends(record);
+  if (std::exchange(is_next_crash_recorded_, false)) return;
+  if (const auto& trigger = world.supervisor().fired_trigger();
+      trigger && trigger->effect == kCallEffect) {  // The crash must be armed before this step.
+    add(record, trigger->crash == CrashKind::process ? Verb::crash : Verb::power_cut,
+        scenario::CrashArgs{.trigger = "before call", .nth = trigger->nth});
+    is_next_crash_recorded_ = true;
+  }
   const auto* boot = std::get_if<NodeBooted>(&record.what);
   if (boot != nullptr && boot->start > 1) {
     const Host& host = world.host(record.node);

@@ -86,6 +86,7 @@ class Recorder final : public scenario::Watcher {
 
   ReadScheduling read_scheduling_;
   std::vector<RecordedStep> steps_;
+  bool is_next_crash_recorded_ = false;
   /// The index of the last step that delivered each message.
   std::map<MessageKey, std::size_t> delivery_step_by_message_;
   std::map<MessageKey, u64> sequence_numbers_;  // each message's sequence number, per link and type

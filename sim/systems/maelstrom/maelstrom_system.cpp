@@ -9,11 +9,13 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/systems/maelstrom/maelstrom_faults.hpp"
 #include "sim/systems/maelstrom/maelstrom_worlds.hpp"
 #include "sim/systems/maelstrom/uncaught_error.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
 #include "sim/systems/user_store/store_node.hpp"
 #include "sim/systems/user_store/store_system.hpp"
+#include "sim/systems/user_store/store_worlds.hpp"
 #include "sim/workload/commands/command_workload.hpp"
 
 namespace snowflk::sim {
@@ -84,13 +86,12 @@ void MaelstromNode::check_send_rate(World& world, const node::Effects& effects) 
   world.report(storm);
 }
 
+// Nodes that use the disk restart by default, so only an explicit --no-faults can prevent that.
 constexpr DiskWarnings kMaelstromDiskWarnings{
-    .no_restarts =
-        "the nodes write to the disk service but never restart, so recovery was not tested; add "
-        "--faults restarts",
+    .no_restarts = nullptr,
     .no_disk =
         "the nodes restart, but acknowledge writes without ever using the disk service, so they "
-        "lose their state; use the service, or replace `restarts` by `crashes` in --faults"};
+        "lose their state; use the service, or remove `restarts` from --faults"};
 
 class MaelstromChecks final : public StoreChecks {
  public:
@@ -103,11 +104,15 @@ class MaelstromChecks final : public StoreChecks {
  protected:
   void check_step(const World& world, const StepView& view) override {
     StoreChecks::check_step(world, view);
-    const auto error =
-        find_uncaught_error(world.host(view.node).node->as<MaelstromNode>().captured_output());
+    const std::string& output = world.host(view.node).node->as<MaelstromNode>().captured_output();
+    const auto error = find_uncaught_error(output);
     if (error.empty()) return;
-    warn("uncaught_error", fmt::format("an uncaught error ended a thread or task of node {}: {}",
-                                       view.node.value, error[0]));
+    Violation violation =
+        violation_of("no_exception",
+                     fmt::format("an uncaught error ended a thread or task of node {}: {} (at {})",
+                                 view.node.value, error[0], text_of(view.at)));
+    violation.details = format_stderr_tail(output);
+    record_finding(std::move(violation));
   }
 };
 
@@ -132,6 +137,10 @@ class MaelstromNodes final : public StoreNodes {
   [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
     return invalid(fault_model_of(code));
   }
+  [[nodiscard]] const AnyProtocol* with_named_faults(const AnyProtocol* code,
+                                                     std::string_view names) const override {
+    return with_maelstrom_faults(*code, names);
+  }
 };
 
 class MaelstromWorlds final : public StoreWorlds {
@@ -147,11 +156,8 @@ class MaelstromWorlds final : public StoreWorlds {
     scope.nodes_min = 3;
     scope.nodes_max = 5;
   }
-  // A store's worlds get a profile half of the time. Here, seven in eight do.
   void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
-    StoreWorlds::adapt_generated_options(options, user_code);
-    Prng prng = stream_of(options.seed, 2, Stream::swarm_protocol);
-    if (prng.chance({3, 4})) apply_profile(static_cast<u32>(prng.next()), options);
+    options = swarm::adapt_world_to_store(options, *user_code, {7, 8});
   }
   void apply_profile(u32 number, WorldOptions& options) const override {
     swarm::apply_maelstrom_profile(number, options);
@@ -181,8 +187,9 @@ class MaelstromFaults final : public StoreFaults {
     }
     return StoreFaults::admit_fault(world, fault);
   }
-  [[nodiscard]] bool expects_crashes(const WorldOptions& options) const override {
-    return fault_model_of(options).down != 0;
+  // Crashes are on by default, so the user has asked for that with --no-faults or --nodes.
+  [[nodiscard]] bool misses_crashes(const WorldOptions& /*options*/) const override {
+    return false;
   }
   // The message types are not declared, so choose among those in flight.
   [[nodiscard]] std::string choose_crash_trigger(World& world, const Fault& fault) const override {

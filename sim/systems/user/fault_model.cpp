@@ -90,6 +90,8 @@ void remove_excluded_faults(const stores::Survives& fault_model, WorldOptions& o
     }
   }
   faults.clock_leap = Duration{0};
+  if (!fault_model.repeated_values) options.workload.distinct_values = 0;
+  if (!fault_model.any_text) options.workload.odd_text_ppm = 0;
   if (faults.permanent_faults_max != 0) {
     faults.permanent_faults_max = permanently_down_max(fault_model, options.nodes);
   }

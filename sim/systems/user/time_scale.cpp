@@ -13,6 +13,7 @@ namespace {
 
 constexpr u64 kEventsUntilServedMax = 20'000;
 constexpr u64 kEventsWhilePartitionedMax = 3'000;
+constexpr u64 kEventsUntilWrittenMax = 3'000;
 /// Timeouts up to this length need no scaling, because the default faults already outlast them.
 constexpr Duration kUnscaledTimeoutMax = milliseconds(500);
 
@@ -58,6 +59,11 @@ class TimeScaleCalibration final : private scenario::Watcher {
     return measured;
   }
 
+  bool writes_to_disk() {
+    probe(kEventsUntilWrittenMax, true);
+    return has_written_;
+  }
+
  private:
   [[nodiscard]] Duration elapsed() const { return run_.world.now() - phase_start_; }
   [[nodiscard]] bool has_clients() const {
@@ -101,6 +107,7 @@ class TimeScaleCalibration final : private scenario::Watcher {
       observe(node, "reply");
     }
     if (!record.stepped) return;
+    has_written_ = has_written_ || !record.effects->disk.empty();
     for (const node::Send& send : record.effects->sends) {
       observe(record.node, frame_name(send.frame));
     }
@@ -116,16 +123,27 @@ class TimeScaleCalibration final : private scenario::Watcher {
   std::set<Duration> timer_lengths_;
   Duration last_new_action_at_;  // when `seen_actions_` last grew
   bool has_reply_ = false;
+  bool has_written_ = false;
 };
 
-}  // namespace
-
-MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope) {
+scenario::Scenario empty_scenario(const AnyProtocol& code, const Scope& scope) {
   scenario::Scenario empty;
   empty.user_code = &code;
   empty.scope = scope;
   empty.nodes = std::clamp(empty.nodes, scope.nodes_min, scope.nodes_max);
   empty.checked = false;
+  return empty;
+}
+
+}  // namespace
+
+bool writes_to_disk(const AnyProtocol& code) {
+  const scenario::Scenario empty = empty_scenario(code, {});
+  return TimeScaleCalibration{empty, scenario::run_options(empty, 1)}.writes_to_disk();
+}
+
+MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope) {
+  const scenario::Scenario empty = empty_scenario(code, scope);
   WorldOptions options = scenario::run_options(empty, 1);
   // Nodes may use the timeouts that they are given. Those of generated worlds need no scaling,
   // unlike the server's, which a scenario has by default.

@@ -14,6 +14,9 @@ namespace snowflk::sim {
 /// down all runs.
 MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope);
 
+/// Whether a node writes to its disk before a small cluster has answered its first write.
+bool writes_to_disk(const AnyProtocol& code);
+
 /// Scales the run length and the fault and workload timings. Network and disk latencies grow by at
 /// most `latency_factor_max`, because operations still in flight after healing delay recovery.
 void scale_world(i64 latency_factor_max, WorldOptions& options);

@@ -27,8 +27,9 @@ UserHost::UserHost(const AnyProtocol& code, const node::Options& options, u64 en
                 .heartbeat_interval = protocol::Time{options.heartbeat_interval.value}},
       state_{.now = {}, .random = Prng{entropy, options.self.value, 0}} {}
 
-void UserHost::attach_step(const InMemoryStep* step) {
+void UserHost::attach_step(const InMemoryStep* step, PartialStep* partial) {
   step_ = step;
+  partial_step_ = partial;
   calls_in_step_ = 0;
   transcript_.clear();
   if (step != nullptr) state_.now = step->now;
@@ -51,11 +52,16 @@ void UserHost::report_violation(Violation violation) {
   if (!first_violation_) first_violation_ = std::move(violation);
 }
 
-bool UserHost::try_begin_host_call() {
+bool UserHost::try_begin_host_call(HostCall call) {
   if (step_ == nullptr || first_violation_) return false;
+  if (partial_step_ != nullptr && !partial_step_->admit(call)) return false;
   if (++calls_in_step_ <= kCallsPerStepMax) return true;
   report_violation(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
   return false;
+}
+
+u64 UserHost::next_ignored_write() {
+  return step_ == nullptr ? 0 : step_->storage.ticket() + ++ignored_writes_;
 }
 
 u64 UserHost::random(u64 bound) {
@@ -92,7 +98,7 @@ std::optional<u32> UserHost::message_index(std::string_view name) {
 }
 
 void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
-  const auto type_index = try_begin_host_call() ? message_index(name) : std::nullopt;
+  const auto type_index = try_begin_host_call(HostCall::send) ? message_index(name) : std::nullopt;
   if (!type_index) return;
   if (to == settings_.id) {
     const char* const hint =
@@ -115,8 +121,8 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
 }
 
 std::optional<StableStorage::Write> UserHost::make_log_write(
-    u64 first, std::span<const protocol::Entry> entries) {
-  if (!try_begin_host_call()) return std::nullopt;
+    HostCall call, u64 first, std::span<const protocol::Entry> entries) {
+  if (!try_begin_host_call(call)) return std::nullopt;
   const u64 last = step_->storage.last_written().value;
   if (first < 1 || first > last + 1) {
     report_violation(
@@ -138,24 +144,25 @@ std::optional<StableStorage::Write> UserHost::make_log_write(
 }
 
 void UserHost::store_vote(u64 term, u32 vote) {
-  if (!try_begin_host_call()) return;
+  if (!try_begin_host_call(HostCall::store)) return;
   append_to_transcript("store_vote " + std::to_string(term), std::to_string(vote));
   step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
-  if (!try_begin_host_call()) return 0;
+  if (!try_begin_host_call(HostCall::write)) return next_ignored_write();
   append_to_transcript("write_vote " + std::to_string(term), std::to_string(vote));
   return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 void UserHost::store_entries(u64 first, std::span<const protocol::Entry> entries) {
-  if (auto write = make_log_write(first, entries)) step_->storage.store(*std::move(write));
+  auto write = make_log_write(HostCall::store, first, entries);
+  if (write) step_->storage.store(*std::move(write));
 }
 
 u64 UserHost::write_entries(u64 first, std::span<const protocol::Entry> entries) {
-  auto write = make_log_write(first, entries);
-  return write ? step_->storage.begin(*std::move(write)) : 0;
+  auto write = make_log_write(HostCall::write, first, entries);
+  return write ? step_->storage.begin(*std::move(write)) : next_ignored_write();
 }
 
 }  // namespace snowflk::sim

@@ -7,6 +7,7 @@
 
 #include "sim/base/violation.hpp"
 #include "sim/systems/in_memory/in_memory_step.hpp"
+#include "sim/systems/user/partial_step.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
@@ -23,8 +24,9 @@ class UserHost final : public protocol::Host {
 
   UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy);
 
-  /// Attaches the current step. While it is null, sends and writes have no effect.
-  void attach_step(const InMemoryStep* step);
+  /// Attaches the current step. While it is null, sends and writes have no effect. `partial` is
+  /// null if no crash can interrupt the step.
+  void attach_step(const InMemoryStep* step, PartialStep* partial = nullptr);
   void clear_deadline() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
   /// A transcript of the sends and writes since attach_step(), each followed by "; ".
@@ -49,8 +51,11 @@ class UserHost final : public protocol::Host {
   u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
 
   // Used by StoreServer to implement stores::Host.
-  /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation.
-  [[nodiscard]] bool try_begin_host_call();
+  /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation or a
+  /// crash.
+  [[nodiscard]] bool try_begin_host_call(HostCall call = HostCall::local);
+  /// The number for an ignored write. The node's code may rely on consecutive numbers.
+  u64 next_ignored_write();
   /// REQUIRES: a step is attached.
   [[nodiscard]] const InMemoryStep& step() const { return *step_; }
   /// Appends a call to the transcript that answer() returns.
@@ -63,13 +68,15 @@ class UserHost final : public protocol::Host {
   std::optional<u32> message_index(std::string_view name);
 
  private:
-  std::optional<StableStorage::Write> make_log_write(u64 first,
+  std::optional<StableStorage::Write> make_log_write(HostCall call, u64 first,
                                                      std::span<const protocol::Entry> entries);
 
   const AnyProtocol* user_code_;
   protocol::Settings settings_;
   State state_;
   const InMemoryStep* step_ = nullptr;
+  PartialStep* partial_step_ = nullptr;
+  u64 ignored_writes_ = 0;
   u64 calls_in_step_ = 0;  // Host calls made in the current step
   LogIndex first_written_index_;
   Duration longest_timer_;

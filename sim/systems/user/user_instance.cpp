@@ -36,7 +36,7 @@ UserInstance::UserInstance(const InMemoryStep& step, u64 entropy, const AnyProto
 UserInstance::UserInstance(const UserInstance& other)
     : user_code_(other.user_code_),
       host_(other.host_),
-      server_(other.server_ ? other.server_->copy() : nullptr),
+      server_(other.server_ && user_code_->copyable ? other.server_->copy() : nullptr),
       initial_state_(other.initial_state_),
       initial_storage_(other.initial_storage_),
       calls_(other.calls_) {}
@@ -96,10 +96,10 @@ Finding UserInstance::dispatch(UserBinding& binding, const UserCall& call) {
   return std::nullopt;
 }
 
-Finding UserInstance::execute_call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
-                                   std::string& printed) {
+Finding UserInstance::execute_call(UserBinding& binding, const InMemoryStep& step,
+                                   PartialStep* partial, UserCall& call, std::string& printed) {
   const char* const callback_name = name_of_call(call.kind, *user_code_);
-  host_.attach_step(&step);
+  host_.attach_step(&step, partial);
   Finding finding = run_guarded(callback_name, [&]() -> Finding {
     try {
       Finding call_violation = dispatch(binding, call);
@@ -134,7 +134,7 @@ Finding UserInstance::replay_recorded_calls(UserBinding& binding, const InMemory
     UserCall replayed = original;
     const Finding finding =
         execute_call(binding, {original.now, step.options, storage, step.commands, writer, effects},
-                     replayed, printed);
+                     nullptr, replayed, printed);
     if (finding) replayed.answer += finding->sentence + "; ";
     if (!replayed.has_same_output(original)) return nondeterministic_output(original, replayed);
   }
@@ -142,15 +142,16 @@ Finding UserInstance::replay_recorded_calls(UserBinding& binding, const InMemory
   return std::nullopt;
 }
 
-Finding UserInstance::call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
-                           std::string& printed) {
+Finding UserInstance::call(UserBinding& binding, const InMemoryStep& step, PartialStep& partial,
+                           UserCall& call, std::string& printed) {
   call.node = step.options.self;
   call.now = step.now;
   const bool needs_rebuild = call.kind != UserCall::Kind::start && (!server_ || server_->is_lost());
   Finding finding = needs_rebuild ? binding.replay_without_side_effects(
                                         [&] { return replay_recorded_calls(binding, step); })
                                   : std::nullopt;
-  if (!finding) finding = execute_call(binding, step, call, printed);
+  if (!finding) finding = execute_call(binding, step, &partial, call, printed);
+  call.effects_in_step = partial.calls();
   if (!user_code_->copyable) calls_.add(call);
   return finding;
 }

@@ -44,7 +44,7 @@ class UserInstance {
 
   /// Executes `call` and stores its result there. The caller prefixes violations with "node N".
   /// REQUIRES: the first call is a start, and none follows a violation or destroy().
-  Finding call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
+  Finding call(UserBinding& binding, const InMemoryStep& step, PartialStep& partial, UserCall& call,
                std::string& printed);
   /// Inspects the user's object. REQUIRES: the last call succeeded.
   Finding inspect_server(const std::function<Finding(const AnyServer&)>& inspector);
@@ -57,8 +57,8 @@ class UserInstance {
  private:
   template <class Call>
   Finding run_guarded(const char* callback_name, const Call& call);
-  Finding execute_call(UserBinding& binding, const InMemoryStep& step, UserCall& call,
-                       std::string& printed);
+  Finding execute_call(UserBinding& binding, const InMemoryStep& step, PartialStep* partial,
+                       UserCall& call, std::string& printed);
   Finding dispatch(UserBinding& binding, const UserCall& call);
   Finding replay_recorded_calls(UserBinding& binding, const InMemoryStep& step);
 

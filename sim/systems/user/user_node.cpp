@@ -32,6 +32,10 @@ NodeTraits UserNode::traits() const {
   return {.may_restart = fault_model_of(*user_code_).restarts};
 }
 
+void UserNode::before_step(World& world) {
+  partial_step_ = {world, options().self, fault_model_of(*user_code_).partial_steps};
+}
+
 void UserNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   calls_.clear();
   captured_output_.clear();
@@ -41,7 +45,8 @@ void UserNode::step(const node::Now& now, const node::Input& input, node::Effect
 void UserNode::call(const InMemoryStep& step, UserCall call) {
   if (failure_) return;
   std::string printed;
-  failure_ = instance_->call(*this, step, calls_.emplace_back(std::move(call)), printed);
+  failure_ =
+      instance_->call(*this, step, partial_step_, calls_.emplace_back(std::move(call)), printed);
   captured_output_ += printed;
 }
 
@@ -80,7 +85,9 @@ Instant UserNode::finish_step(const InMemoryStep& step) {
 void UserNode::after_step(World& world, const node::Effects& effects) {
   // Detect message storms: if each message triggers several more, memory would run out.
   constexpr std::size_t kScheduledEventsMax = 100'000;
+  partial_step_.finish();
   Finding finding = failure_;
+  if (!finding && !calls_.empty()) finding = input_budget_.charge(world, calls_.front());
   if (!finding && world.schedule().size() > kScheduledEventsMax && !effects.sends.empty()) {
     finding = violation_of("message_storm",
                            fmt::format("sends {}, while {} messages are in flight",

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/systems/in_memory/in_memory_node.hpp"
+#include "sim/systems/user/input_budget.hpp"
 #include "sim/systems/user/user_instance.hpp"
 
 namespace snowflk::sim {
@@ -19,6 +20,7 @@ class UserNode : public InMemoryNode, protected UserBinding {
   [[nodiscard]] Duration longest_timer() const {
     return instance_ ? instance_->host().longest_timer() : Duration{0};
   }
+  void before_step(World& world) override;
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   /// Reports fatal failures of the user's code, even if checkers are disabled.
   void after_step(World& world, const node::Effects& effects) override;
@@ -54,12 +56,15 @@ class UserNode : public InMemoryNode, protected UserBinding {
   }
   [[nodiscard]] UserHost& user_host() { return instance_->host(); }
   [[nodiscard]] std::span<const UserCall> calls() const { return calls_; }
+  [[nodiscard]] const PartialStep& partial_step() const { return partial_step_; }
 
  private:
   const AnyProtocol* user_code_;
   std::optional<UserInstance> instance_;
   u64 last_reported_write_ = 0;  // last write reported through on_written()
   Finding failure_;              // after_step() prefixes its message with "node N".
+  InputBudget input_budget_;
+  PartialStep partial_step_;
   // The calls and the output of the last step.
   std::vector<UserCall> calls_;
   std::string captured_output_;

@@ -87,6 +87,10 @@ void UserFaults::limit_to_fault_model(WorldOptions& options) const {
   if (has_fault_model(*options.user_code)) remove_excluded_faults(fault_model_of(options), options);
 }
 
+bool UserFaults::misses_crashes(const WorldOptions& options) const {
+  return nodes_down_max(fault_model_of(options), options.scope.nodes_max) == 0;
+}
+
 bool UserFaults::admit_fault(const World& world, Fault& fault) const {
   if (!has_fault_model(*world.options().user_code)) return true;
   const stores::Survives fault_model = fault_model_of(world.options());

@@ -30,6 +30,7 @@ class UserWorlds : public InMemoryWorlds {
 class UserFaults : public InMemoryFaults {
  public:
   void limit_to_fault_model(WorldOptions& options) const override;
+  [[nodiscard]] bool misses_crashes(const WorldOptions& options) const override;
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override;
   [[nodiscard]] bool may_crash(const World& world, NodeId node) const override;
   [[nodiscard]] bool may_lose_messages(const WorldOptions& options) const override;

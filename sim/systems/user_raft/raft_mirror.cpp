@@ -85,11 +85,6 @@ Finding RaftMirror::update(const InMemoryStep& step, const AnyServer& server, No
                                     .count = static_cast<u32>(log_.last_index() - unchanged_index),
                                     .last_term = log_.last_term()});
   }
-  if (status.commit_index > status.last_index) {
-    return violation_of("state_machine_safety",
-                        fmt::format("has the commit index {}, but its log ends at {}",
-                                    status.commit_index, status.last_index));
-  }
   progress_.clear();
   for (const NodeId peer : step.options.voters) {
     if (role_ != raft::Role::leader || peer == step.options.self) continue;
@@ -97,9 +92,17 @@ Finding RaftMirror::update(const InMemoryStep& step, const AnyServer& server, No
       progress_.emplace_back(peer, *reported_progress);
     }
   }
-  reported_commit_ = status.commit_index;
-  // Taken literally, Figure 2 lets a delayed AppendEntries lower the commit index. That is
-  // harmless, so ignore it.
+  return std::nullopt;
+}
+
+Finding RaftMirror::update_commit(const InMemoryStep& step, const AnyServer& server) {
+  const protocol::Status status = server.status();
+  if (status.commit_index > status.last_index) {
+    return violation_of("state_machine_safety",
+                        fmt::format("has the commit index {}, but its log ends at {}",
+                                    status.commit_index, status.last_index));
+  }
+  reported_commit_ = status.commit_index;  // `commit_index_rises` checks that it never falls.
   if (status.commit_index > commit_.value) {
     commit_ = LogIndex{status.commit_index};
     step.emit(raft::CommitAdvanced{.commit_index = commit_, .term = log_.term_at(commit_)});

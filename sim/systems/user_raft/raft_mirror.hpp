@@ -17,6 +17,8 @@ class RaftMirror {
   /// `first_written_index` the first log index written; each is 0 if there is none.
   Finding update(const InMemoryStep& step, const AnyServer& server, NodeId from,
                  LogIndex first_written_index);
+  /// Refreshes the commit index, after update().
+  Finding update_commit(const InMemoryStep& step, const AnyServer& server);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
   /// The next and match index that a leader reports per follower; empty for other roles.

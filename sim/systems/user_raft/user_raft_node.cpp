@@ -22,8 +22,13 @@ void UserRaftNode::start(const InMemoryStep& step, Incarnation incarnation, u64 
 }
 
 void UserRaftNode::after_callbacks(const InMemoryStep& step, NodeId from) {
+  // After a crash in mid-step, the rest of the callback never ran. Nobody saw its changes in
+  // memory unless a message came first, and its commit index may count a write that was lost.
+  const bool is_ahead_of_disk = partial_step().has_lost_write();
+  if (is_ahead_of_disk && !partial_step().has_sent()) return;
   const auto update = [&](const AnyServer& server) {
-    return mirror_->update(step, server, from, user_host().take_first_written_index());
+    Finding finding = mirror_->update(step, server, from, user_host().take_first_written_index());
+    return finding || is_ahead_of_disk ? finding : mirror_->update_commit(step, server);
   };
   inspect(std::cref(update));
 }

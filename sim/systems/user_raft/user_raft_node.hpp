@@ -18,7 +18,8 @@ class UserRaftNode final : public UserNode {
     return mirror_ ? std::optional{mirror_->view()} : std::nullopt;
   }
   void complete_view(StepView& step_view) const override {
-    step_view.writes_pending = storage().synced_ticket() < storage().ticket();
+    step_view.writes_pending =
+        storage().synced_ticket() < storage().ticket() || partial_step().has_lost_write();
   }
   /// Overrides event descriptions that state a cause, which is unknown for a user's Raft.
   [[nodiscard]] std::optional<std::string> describe_event(const raft::Event& event) const override;

@@ -12,6 +12,7 @@
 #include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user/fault_model_monitor.hpp"
 #include "sim/systems/user/user_node.hpp"
+#include "sim/systems/user/user_worlds.hpp"
 #include "sim/systems/user_raft/step_checker.hpp"
 #include "sim/systems/user_raft/user_raft_node.hpp"
 #include "sim/workload/commands/command_workload.hpp"
@@ -56,16 +57,16 @@ class UserRaftChecks final : public RaftChecks {
     }
     record_finding(leader_append_only_.observe(view));
     const u64 commit = world.host(view.node).node->as<UserRaftNode>().mirror().reported_commit();
-    if (commit < view.commit.value) {
-      warn("commit_index_fell",
-           fmt::format(
-               "the commit index of node {} fell from {} to {} without a restart. Raft's "
-               "specification allows that, but entries may be applied twice; only ever raise it",
-               view.node.value, view.commit.value, commit));
+    if (!view.events.empty()) {
+      check_raft_safety_properties(view);
+      committed_log_.observe(view);
     }
-    if (view.events.empty()) return;
-    check_raft_safety_properties(view);
-    committed_log_.observe(view);
+    view.mark_property_checked("commit_index_rises");
+    if (commit >= view.commit.value) return;
+    record_finding(
+        make_step_violation(view, "commit_index_rises",
+                            fmt::format("lowers its commit index from {} to {} without a restart",
+                                        view.commit.value, commit)));
   }
 
  private:
@@ -100,6 +101,9 @@ class UserRaftWorlds final : public UserWorlds {
     options.workload.readers = 0;
   }
   void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
+    Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
+    if (prng.chance({1, 8})) swarm::use_sparse_load(prng, options);
+    swarm::vary_inputs(options);
     user_raft_system().adopt(options, user_code);
   }
   /// Forces frequent leader changes. A user's Raft may append no no-ops, so logs diverge only if
@@ -111,7 +115,7 @@ class UserRaftWorlds final : public UserWorlds {
     options.faults.forced_leader_change_every = log_uniform(prng, milliseconds(700), seconds(2));
     WorkloadOptions& workload = options.workload;
     workload.clients = 3;
-    workload.pinned_client_ppm = 0;
+    workload.pinned_client_ppm = workload.burst_ppm = 0;
     workload.operations = 200;
     workload.think_mean = workload.timeout = log_uniform(prng, milliseconds(50), milliseconds(200));
   }

@@ -10,7 +10,7 @@ namespace snowflk::sim {
 
 /// The warnings for a use of the disk that does not fit the fault model.
 struct DiskWarnings {
-  const char* no_restarts = kNoRestartsWarning;
+  const char* no_restarts = kNoRestartsWarning;  // may be null
   const char* no_disk =
       "the store must survive a crash of all nodes, but acknowledges writes without ever "
       "calling write(). Global variables and real files survive simulated crashes; use write(), "
@@ -45,7 +45,10 @@ class StoreChecks : public Checks {
     mark_user_properties_checked(view);
     record_finding(rules_.observe(view, observed_state_of(world.host(view.node))));
     const StoreObservedState& observed = observed_state_of(world.host(view.node));
-    if (!observed.conflicting_answers.empty()) warn("second_answer", observed.conflicting_answers);
+    view.mark_property_checked("one_answer");
+    if (!observed.conflicting_answers.empty()) {
+      record_finding(violation_of("one_answer", observed.conflicting_answers));
+    }
     saw_restart_ = saw_restart_ || observed.starts > 1;
     for (const StoreAction& action : observed.actions) {
       uses_disk_ = uses_disk_ || action.kind == StoreAction::Kind::write;
@@ -54,7 +57,7 @@ class StoreChecks : public Checks {
   void check_history(const World& world, bool /*force_linearizability_search*/) override {
     record_finding(check_store_linearizability(world.history(), checked()));
     const stores::Survives fault_model = fault_model_of(world.options());
-    if (uses_disk_ && !saw_restart_ && !fault_model.restarts) {
+    if (uses_disk_ && !saw_restart_ && !fault_model.restarts && warnings_.no_restarts != nullptr) {
       warn("no_restarts", warnings_.no_restarts);
     }
     if (uses_disk_ || !saw_restart_ || !fault_model.restarts || fault_model.down != stores::kAll) {

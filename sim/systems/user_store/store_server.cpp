@@ -17,6 +17,12 @@ constexpr std::size_t kStoreNameBytesMax = 200;
 constexpr std::size_t kWritesInFlightMax = 100'000;
 constexpr std::size_t kOutputBytesPerStepMax = 64 << 20;
 
+HostCall host_call_of(StoreActionKind kind) {
+  if (kind == StoreActionKind::write || kind == StoreActionKind::remove) return HostCall::write;
+  const bool is_reply = kind == StoreActionKind::reply || kind == StoreActionKind::not_done;
+  return is_reply ? HostCall::reply : HostCall::local;
+}
+
 std::string request_text(const stores::Request& request) {
   if (request.operation == stores::Operation::read) return "read " + request.key;
   if (request.operation == stores::Operation::write) {
@@ -143,7 +149,7 @@ bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
   if (pending_write_names_.size() > kWritesInFlightMax) {
     host_.report_violation(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
   }
-  if (!host_.try_begin_host_call()) return false;
+  if (!host_.try_begin_host_call(host_call_of(kind))) return false;
   host_.append_to_transcript(action_name, name, value);
   observed_state_.actions.push_back({kind, std::string{name}, std::string{value}});
   return true;
@@ -169,13 +175,13 @@ void StoreServer::set_timer(std::string_view name, stores::Time delay) {
 void StoreServer::cancel_timer(std::string_view name) { timers_.erase(std::string{name}); }
 
 u64 StoreServer::write(std::string_view name, std::string_view value) {
-  if (!record_action(StoreActionKind::write, name, value)) return 0;
+  if (!record_action(StoreActionKind::write, name, value)) return host_.next_ignored_write();
   return host_.step().storage.begin(
       {.name = pending_write_names_.emplace_back(name), .value = std::string{value}});
 }
 
 u64 StoreServer::remove(std::string_view name) {
-  if (!record_action(StoreActionKind::remove, name)) return 0;
+  if (!record_action(StoreActionKind::remove, name)) return host_.next_ignored_write();
   return host_.step().storage.begin({.name = pending_write_names_.emplace_back(name)});
 }
 
@@ -187,15 +193,15 @@ std::optional<stores::Request> StoreServer::close_request(u64 id, const std::str
         fmt::format("answers request {}, which no client has sent to this node", id));
   }
   auto pending_request = requests_.extract(id);
-  // Two answers to a read may both be true, but a write either took effect or did not.
+  // Two answers to a read may both be true, and so may "false" and "not done" for a CAS. But a
+  // write either took effect or did not.
   if (pending_request && pending_request.mapped().operation != stores::Operation::read) {
     write_answers_[id] = answer;
   } else if (const auto first = write_answers_.find(id);
-             first != write_answers_.end() && first->second != answer) {
-    observed_state_.conflicting_answers = fmt::format(
-        "node {} answers request {}, a write, with {} and later with {}. The client gets only the "
-        "first answer; answer each request once",
-        host_.settings().id, id, first->second, printable(answer, kStoreNameBytesMax));
+             first != write_answers_.end() && (first->second == "true") != (answer == "true")) {
+    observed_state_.conflicting_answers =
+        fmt::format("node {} answers request {}, a write, with {} and later with {}",
+                    host_.settings().id, id, first->second, printable(answer, kStoreNameBytesMax));
   }
   return pending_request ? std::optional{std::move(pending_request.mapped())} : std::nullopt;
 }

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/property_spec.hpp"
-#include "sim/base/text/printable.hpp"
+#include "sim/base/text/json_bytes.hpp"
 #include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user_store/coverage.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
@@ -60,8 +60,7 @@ class StoreScripts final : public UserScripts {
  protected:
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* user_code) const override {
-    const auto is_text = [](std::string_view word) { return printable(word) == word; };
-    if (!std::ranges::all_of(words, is_text)) return "a store takes only printable text";
+    if (!std::ranges::all_of(words, is_utf8)) return "a store takes only text in UTF-8";
     const bool has_cas = user_code->store->has_cas;
     const auto request = parse_store_request(encode_or_empty(words));
     if (request && (has_cas || request->operation != stores::Operation::cas)) return {};
@@ -96,7 +95,7 @@ void StoreWorlds::restrict_options(WorldOptions& options) const {
 
 void StoreWorlds::adapt_generated_options(WorldOptions& options,
                                           const AnyProtocol* user_code) const {
-  options = swarm::adapt_world_to_store(options, *user_code);
+  options = swarm::adapt_world_to_store(options, *user_code, {3, 4});
 }
 
 void StoreFaults::limit_to_fault_model(WorldOptions& options) const {
@@ -139,7 +138,7 @@ std::vector<OperationId> StoreChecking::highlighted_operations(const History& hi
 }
 
 void StoreWorlds::apply_profile(u32 number, WorldOptions& options) const {
-  swarm::apply_few_faults_profile(number, options);
+  swarm::apply_store_profile(number, options);
 }
 
 std::unique_ptr<hunt::Coverage> StoreChecking::make_coverage() const {

@@ -2,10 +2,12 @@
 
 #include "sim/base/random.hpp"
 #include "sim/base/system.hpp"
+#include "sim/systems/user/user_worlds.hpp"
 
 namespace snowflk::sim::swarm {
 
-WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store) {
+WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store,
+                                  Ratio profile_share) {
   Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
   options.chaos = options.chaos / 3;
   FaultOptions& faults = options.faults;
@@ -22,17 +24,20 @@ WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store
   workload.think_mean = log_uniform(prng, options.chaos / (operations_per_client * 4),
                                     options.chaos / operations_per_client);
   system_of(&store).adopt(options, &store);
-  if (prng.chance({1, 2})) {
+  if (prng.chance(profile_share)) {
     options.system->worlds->apply_profile(static_cast<u32>(prng.next()), options);
   }
+  vary_inputs(options);
   return options;
 }
 
-void apply_few_faults_profile(u32 number, WorldOptions& options) {
+void apply_store_profile(u32 number, WorldOptions& options) {
   Prng prng = stream_of(number, 0, Stream::hunt);
+  if (fault_model_of(options).loss && prng.chance({1, 3})) return use_sparse_load(prng, options);
+  clear_profile(options);
+  if (prng.chance({1, 3})) return use_unstable_elections(prng, options);
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   FaultOptions& faults = options.faults;
-  for (const FaultClassSpec& fault_spec : kFaultClassSpecs) faults.*fault_spec.every = Duration{0};
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
   const bool is_short = prng.chance({1, 2});
   const Duration length = is_short ? log_uniform(prng, milliseconds(1), milliseconds(30))
@@ -69,9 +74,9 @@ void apply_few_faults_profile(u32 number, WorldOptions& options) {
 
 void limit_workload_for_checker(WorldOptions& options) {
   WorkloadOptions& workload = options.workload;
-  workload.clients = std::clamp(workload.clients, 1U, 8U);
+  workload.clients = std::clamp(workload.clients, 1U, workload.write_ppm == 0 ? 8U : 25U);
   workload.readers = std::min(workload.readers, workload.clients - 1);
-  workload.keys = std::min(workload.keys, 3U);
+  workload.keys = std::min(workload.keys, 127U);
   workload.operations = std::min(workload.operations, 400U);
   workload.pipeline = 1;
 }

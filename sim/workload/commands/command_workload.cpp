@@ -8,6 +8,7 @@
 #include "sim/base/user/watchdog.hpp"
 #include "sim/engine/state/walk.hpp"
 #include "sim/workload/commands/colliding_keys.hpp"
+#include "sim/workload/commands/odd_text.hpp"
 #include "sim/workload/commands/random_call.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/random.hpp"
@@ -80,18 +81,24 @@ void draw_user_command(const AnyType& type, const AnyMachine* user_state, bool o
 }  // namespace
 
 CommandWorkload::CommandWorkload(const WorkloadOptions& options, const kv::Service& service,
-                                 CommandMix commands, const NodeSettings& node)
+                                 CommandMix commands, const NodeSettings& node, u64 seed)
     : service_(&service),
       type_(service.type()),
       commands_(commands),
       size_thresholds_(size_thresholds_of(node)),
+      first_odd_text_(mix64(seed) >> 32),
       options_(options),
       string_keys_(options.keys - options.keys / 4),
       counter_keys_(options.keys / 4) {
   for (std::size_t i = 0; i < string_keys_; ++i) keys_.push_back("k" + std::to_string(i));
   for (std::size_t i = 0; i < counter_keys_; ++i) keys_.push_back("n" + std::to_string(i));
   if (commands == CommandMix::integer_registers) {
-    for (std::size_t i = 0; i < keys_.size(); ++i) keys_[i] = std::to_string(i + 1);
+    const std::size_t first_key = options.distinct_values == 0 ? 1 : 0;
+    for (std::size_t i = 0; i < keys_.size(); ++i) keys_[i] = std::to_string(first_key + i);
+  } else if (options.odd_text_ppm != 0) {
+    for (std::size_t i = 1; i < string_keys_ && i <= kOddKeys.size(); ++i) {
+      keys_[i] = kOddKeys[(first_odd_text_ + i) % kOddKeys.size()];
+    }
   }
   // The collisions are specific to our hash, so a user's system keeps printable keys.
   const u32 colliding_key_count =
@@ -118,7 +125,17 @@ std::size_t CommandWorkload::counter_key(Prng& prng) const {
   return string_keys_ + prng.below(counter_keys_);
 }
 
-std::string CommandWorkload::unique_value(u32 client, std::size_t key, Prng& values) {
+// The empty value is always among the unusual ones, because most mistakes are made with it.
+std::string CommandWorkload::repeated_value(Prng& values) const {
+  const u64 number = values.below(options_.distinct_values);
+  if (options_.odd_text_ppm == 0 || commands_ == CommandMix::integer_registers) {
+    return std::to_string(number);
+  }
+  return std::string{number == 0 ? "" : kOddValues[(first_odd_text_ + number) % kOddValues.size()]};
+}
+
+std::string CommandWorkload::next_value(u32 client, std::size_t key, Prng& values) {
+  if (options_.distinct_values != 0) return last_values_[key] = repeated_value(values);
   values_generated_ += 1;
   if (commands_ == CommandMix::integer_registers) {
     return last_values_[key] = std::to_string(values_generated_);
@@ -131,6 +148,9 @@ std::string CommandWorkload::unique_value(u32 client, std::size_t key, Prng& val
     bytes -= std::min(bytes, log_uniform(values, 1, 255));
   }
   if (value.size() < bytes) value.resize(bytes, '.');
+  if (options_.odd_text_ppm != 0 && chance_ppm(values, options_.odd_text_ppm)) {
+    add_odd_text(values, value);
+  }
   if (chance_ppm(values, options_.empty_ppm)) value.clear();
   last_values_[key] = value;
   return value;
@@ -152,7 +172,7 @@ std::string CommandWorkload::random_value(u32 client, std::size_t key, Prng& prn
   const u64 roll = prng.below(16);
   if (roll == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
   if (roll < 4) return random_number(prng);
-  std::string value = unique_value(client, key, prng);
+  std::string value = next_value(client, key, prng);
   if (roll == 4 && may_be_long && options_.long_value_bytes > 0) {
     value.resize(log_uniform(prng, 1, options_.long_value_bytes), '+');
   }
@@ -210,20 +230,18 @@ void CommandWorkload::draw(u32 client, Prng& prng, Prng& values, std::vector<std
   if (type_ != nullptr) {
     return draw_user_command(*type_, user_state, client <= options_.readers, prng, words);
   }
+  if (options_.write_ppm != 0 && client > options_.readers &&
+      chance_ppm(prng, options_.write_ppm)) {
+    const std::size_t key = random_key(prng);
+    words = {"SET", keys_[key], next_value(client, key, values)};
+    return;
+  }
   const bool may_read = commands_ == CommandMix::get_and_set || uses_registers();
   if (client <= options_.readers || (may_read && prng.chance({1, uses_registers() ? 2U : 4U}))) {
     words = {"GET", keys_[random_key(prng)]};
     return;
   }
-  if (commands_ != CommandMix::all) {
-    const std::size_t key = random_key(prng);
-    const std::string last = last_values_[key];
-    words = {"SET", keys_[key], unique_value(client, key, values)};
-    if (commands_ < CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
-    words.insert(words.end(), {"IFEQ", last});
-    if (prng.chance({1, 2})) last_values_[key] = last;  // Lets two CAS operations race.
-    return;
-  }
+  if (commands_ != CommandMix::all) return draw_register_write(client, prng, values, words);
   if (options_.keyspace_ppm != 0 && chance_ppm(values, options_.keyspace_ppm)) {
     return draw_keyspace_request(client, values, words);
   }
@@ -233,29 +251,43 @@ void CommandWorkload::draw(u32 client, Prng& prng, Prng& values, std::vector<std
   draw_basic_command(client, prng, values, words);
 }
 
+void CommandWorkload::draw_register_write(u32 client, Prng& prng, Prng& values,
+                                          std::vector<std::string>& words) {
+  const std::size_t key = random_key(prng);
+  const bool values_repeat = options_.distinct_values != 0;
+  const std::string expected = values_repeat ? repeated_value(values) : last_values_[key];
+  words = {"SET", keys_[key], next_value(client, key, values)};
+  if (commands_ < CommandMix::registers_with_cas || (expected.empty() && !values_repeat) ||
+      prng.chance({1, 2})) {
+    return;
+  }
+  words.insert(words.end(), {"IFEQ", expected});
+  if (prng.chance({1, 2})) last_values_[key] = expected;  // Lets two CAS operations race.
+}
+
 void CommandWorkload::draw_basic_command(u32 client, Prng& prng, Prng& values,
                                          std::vector<std::string>& words) {
-  const auto new_unique_value = [&](std::size_t key) { return unique_value(client, key, values); };
+  const auto new_value = [&](std::size_t key) { return next_value(client, key, values); };
   const u64 roll = prng.below(100);
   words.clear();
   if (roll < 30) {
     words = {"GET", keys_[random_key(prng)]};
   } else if (roll < 48) {
     const std::size_t key = string_key(prng);
-    words = {"SET", keys_[key], new_unique_value(key)};
+    words = {"SET", keys_[key], new_value(key)};
   } else if (roll < 53) {
     const std::size_t key = string_key(prng);
-    words = {"SET", keys_[key], new_unique_value(key), "NX"};
+    words = {"SET", keys_[key], new_value(key), "NX"};
   } else if (roll < 58) {
     const std::size_t key = string_key(prng);
-    words = {"SET", keys_[key], new_unique_value(key), "GET"};
+    words = {"SET", keys_[key], new_value(key), "GET"};
   } else if (roll < 64) {
     const std::size_t key = string_key(prng);
     const std::string expected = last_values_[key];
-    words = {"SET", keys_[key], new_unique_value(key), "IFEQ", expected};
+    words = {"SET", keys_[key], new_value(key), "IFEQ", expected};
   } else if (roll < 70) {
     const std::size_t key = string_key(prng);
-    words = {"APPEND", keys_[key], new_unique_value(key)};
+    words = {"APPEND", keys_[key], new_value(key)};
   } else if (roll < 78) {
     words = {"INCRBY", keys_[counter_key(prng)]};
     words.push_back(std::to_string(1 + prng.below(9)));
@@ -279,7 +311,7 @@ void CommandWorkload::draw_basic_command(u32 client, Prng& prng, Prng& values,
     for (int i = 0; i < 2; ++i) {
       const std::size_t key = string_key(prng);
       words.push_back(keys_[key]);
-      words.push_back(new_unique_value(key));
+      words.push_back(new_value(key));
     }
   }
 }

@@ -20,14 +20,15 @@ enum class CommandMix : u8 {
   set,
   registers,  // as many GETs as SETs; a node may redirect the client
   registers_with_cas,
-  integer_registers  // like registers_with_cas, with positive integers as keys and values
+  integer_registers  // like registers_with_cas, with integers as keys and values
 };
 
 class CommandWorkload final : public Workload {
  public:
   explicit CommandWorkload(const WorkloadOptions& options,
                            const kv::Service& service = kv::key_value_type(),
-                           CommandMix commands = CommandMix::all, const NodeSettings& node = {});
+                           CommandMix commands = CommandMix::all, const NodeSettings& node = {},
+                           u64 seed = 0);
   [[nodiscard]] std::unique_ptr<Workload> clone() const override {
     return std::make_unique<CommandWorkload>(*this);
   }
@@ -55,7 +56,10 @@ class CommandWorkload final : public Workload {
   std::size_t string_key(Prng& prng) const { return prng.below(string_keys_); }
   std::size_t counter_key(Prng& prng) const;
   std::size_t random_key(Prng& prng) const { return prng.below(keys_.size()); }
-  std::string unique_value(u32 client, std::size_t key, Prng& values);
+  /// A value to write: unique, unless `distinct_values` or `empty_ppm` is set.
+  std::string next_value(u32 client, std::size_t key, Prng& values);
+  std::string repeated_value(Prng& values) const;
+  void draw_register_write(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   void draw_from_command_table(u32 client, Prng& prng, std::vector<std::string>& words);
   void draw_basic_command(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   std::string random_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
@@ -68,6 +72,7 @@ class CommandWorkload final : public Workload {
   const AnyType* type_;  // a user-defined state machine, or null for the key-value store
   CommandMix commands_ = CommandMix::all;
   std::vector<u64> size_thresholds_;  // size thresholds at which a node changes code path
+  u64 first_odd_text_ = 0;            // where this world's choice of unusual keys and values begins
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // string keys, then counters, then edge-case keys
   std::size_t string_keys_ = 0;           // number of keys that hold strings
@@ -75,15 +80,16 @@ class CommandWorkload final : public Workload {
   std::vector<std::string> last_values_;  // by key: the last value generated, used for IFEQ
   u64 values_generated_ = 0;
   std::map<u32, std::vector<std::string>> watch_conditions_;  // by client: WATCH preconditions
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_, type_, commands_, size_thresholds_), options_, keys_,
-                string_keys_, counter_keys_, last_values_, values_generated_, watch_conditions_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_, type_, commands_, size_thresholds_, first_odd_text_),
+                options_, keys_, string_keys_, counter_keys_, last_values_, values_generated_,
+                watch_conditions_);
 };
 
 /// For System::make_workload.
 template <CommandMix kMix>
 std::unique_ptr<Workload> make_command_workload(const WorldOptions& world) {
   return std::make_unique<CommandWorkload>(world.workload, kv::service_of(world.type), kMix,
-                                           world.node);
+                                           world.node, world.seed);
 }
 
 }  // namespace snowflk::sim

@@ -104,6 +104,7 @@ FaultOptions ShrinkableWorldGenerator::draw_faults(u32 nodes) {
   faults.disk_full_mean = log_uniform(milliseconds(100), seconds(2));
   faults.bit_rot_every = random_interval_or_zero(seconds(60), seconds(2));
   faults.corruptible_nodes_max = nodes - (nodes / 2 + 1);  // a majority is never corrupted
+  faults.waits_for_bootstrap = true;
   return faults;
 }
 

@@ -93,7 +93,8 @@ constexpr Range kRanges[] = {
     {"lease_drift_ppm", 200, 500'000},
 };
 
-/// Options that are never resampled, because they are valid only in combination with others.
+/// Options that are never resampled, because they are valid or useful only in combination with
+/// others.
 constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "lying_sync_ppm",
                                                   "roll_back_every_ns",
@@ -108,6 +109,13 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "connection_probe",
                                                   "colliding_keys",
                                                   "isolated_get_duplicates",
+                                                  "shifting_partitions",
+                                                  "fault_after_request_ppm",
+                                                  "partial_step_ppm",
+                                                  "distinct_values",
+                                                  "odd_text_ppm",
+                                                  "write_ppm",
+                                                  "burst_ppm",
                                                   "bootstraps"};
 
 /// An option's name and its value, converted to an integer.

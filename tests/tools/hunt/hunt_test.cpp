@@ -56,8 +56,8 @@ TEST_CASE("a hunt warns if it ends before the user's corpus does") {
   const Scratch scratch;
   scratch.file("a.corpus", "snowflk corpus 1\np1\np2\np3\n");
   const std::string hunt = "--without corpus,whole --corpus . ";
-  CHECK(hunted(scratch, hunt + "--runs 3 --strict")["warnings"].empty());
-  const Ran ran = snowflk(scratch, "sim hunt " + hunt + "--runs 2 --strict --json");
+  CHECK(hunted(scratch, hunt + "--runs 3")["warnings"].empty());
+  const Ran ran = snowflk(scratch, "sim hunt " + hunt + "--runs 2 --json");
   CHECK(ran.exit == 8);
   CHECK(ran.out.contains("1 of the 3 entries of --corpus were not run; raise --runs"));
 }

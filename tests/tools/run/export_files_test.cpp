@@ -8,7 +8,7 @@
 namespace snowflk::testing {
 namespace {
 
-constexpr const char* kExported = R"({"story": "x", "nodes": 3, "script": [
+constexpr const char* kExported = R"({"format": 3, "story": "x", "nodes": 3, "script": [
   {"until": "leader"}, {"propose": ["SET", "k;#<b>", "1"]}, {"until": "answered"}, {"crash": 1}]})";
 
 }  // namespace

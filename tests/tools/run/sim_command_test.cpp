@@ -220,7 +220,8 @@ TEST_CASE("--tla writes the actions of the specification, and does not change th
 TEST_CASE("a file that is passed to the wrong command gets the right one") {
   const Scratch scratch;
   scratch.file("s",
-               R"({"story": "s", "script": [{"until": "leader"}, {"propose": ["GET", "k"]}]})");
+               R"({"format": 3, "story": "s",
+      "script": [{"until": "leader"}, {"propose": ["GET", "k"]}]})");
   REQUIRE(snowflk(scratch, "sim run s --trace t --history h").exit == 0);
   for (const auto& [wrong, right] :
        std::vector<std::pair<std::string, std::string>>{{"check s", "run s"},
@@ -307,7 +308,8 @@ TEST_CASE("an invalid scenario or command line gets one line and exit code 1") {
 
 TEST_CASE("a command never writes over its input, nor two outputs into one file") {
   const Scratch scratch;
-  const std::string text = R"({"story": "s", "nodes": 1, "script": [{"until": "leader"}]})";
+  const std::string text =
+      R"({"format": 3, "story": "s", "nodes": 1, "script": [{"until": "leader"}]})";
   scratch.file("s.json", text);
   const auto refused = [&](const std::string& words, const std::string& sentence) {
     INFO(words);
@@ -490,7 +492,7 @@ TEST_CASE("the command that reproduces a swarm's seed has its mode") {
 
 TEST_CASE("a replay checks the first line of its trace too") {
   Scratch scratch;
-  scratch.file("s.json", R"({"story": "s", "script": [{"run": "100ms"}]})");
+  scratch.file("s.json", R"({"format": 3, "story": "s", "script": [{"run": "100ms"}]})");
   REQUIRE(snowflk(scratch, "sim run s.json --trace t --json").exit == 0);
   const std::string trace = read_whole_file(scratch.path("t"));
   const auto changed = [&](const std::string& from, const std::string& to) {

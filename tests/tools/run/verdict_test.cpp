@@ -1,6 +1,7 @@
 // The threshold of each warning about thin evidence, from both sides.
 #include "sim/host/run/verdict.hpp"
 
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/search/progress.hpp"
 #include "tests/catch.hpp"
 
@@ -10,6 +11,7 @@ namespace {
 Evidence ample_evidence() {
   return {.runs = 100,
           .random_runs = 100,
+          .all_fault_runs = 100,
           .client_runs = 100,
           .crash_planned_runs = 100,
           .crash_runs = 100,
@@ -24,11 +26,17 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
     CAPTURE(text);
     count = thin;
     const Assessment assessment = assess(evidence);
-    CHECK(assessment.inconclusive.empty());
+    CHECK(assessment.inconclusive == kUnacceptedWarning);
     REQUIRE(assessment.warnings.size() == 1);
     CHECK_THAT(assessment.warnings[0], Catch::Contains(text));
+    {
+      CommandLog log;
+      log.is_strict = false;
+      const CurrentCommandLog lenient{&log};
+      CHECK(assess(evidence) == Assessment{.warnings = assessment.warnings});
+    }
     count = enough;
-    CHECK(assess(evidence).warnings.empty());
+    CHECK(assess(evidence) == Assessment{});
   };
   check(evidence.operations["GET"].answered_in_faults, 100, 99, "only 99 of 1000 GET operations");
   check(evidence.crash_runs, 10, 9, "a node crashed in only 9 of the 100 runs");
@@ -40,15 +48,11 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
   evidence.operations["CAS"] = {900, 1000, 800};
   check(evidence.operations["CAS"].null_replies, 9, 8, "found a mismatch");
   evidence.states = {{"common", 1}, {"rare", 0}};
-  check(evidence.all_fault_runs, 49, 50, "not tested: rare.");
-  evidence.crash_planned_runs = 0;
-  check(evidence.all_fault_runs, 19, 20, "no run had random crashes");
-  evidence.faults.clear();
-  check(evidence.random_runs, 19, 20, "no run had a crash");
+  check(evidence.all_fault_runs, 499, 500, "not tested: rare.");
   evidence.operations = {{"GET", {.answered = 1}}};
   check(evidence.operations["GET"].sent_in_faults, 9, 10, "only 0 of 10 operations");
   evidence = {.random_runs = 4, .client_runs = 4, .operations = {{"GET", {1, 10, 0}}}};
-  check(evidence.runs, 4, 5, "only 0 of 10 operations");
+  check(evidence.runs, 19, 20, "only 0 of 10 operations");
 }
 
 TEST_CASE("runs with clients are inconclusive if no history was checked") {

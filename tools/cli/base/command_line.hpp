@@ -17,7 +17,7 @@ struct Subcommand {
   RequiredTarget required_target = RequiredTarget::built_in_raft;
   bool is_sim_subcommand = false;
   bool needs_all_commands = false;   // whether it reads the options of the other commands
-  bool has_verdict_options = false;  // It takes --strict and --junit.
+  bool has_verdict_options = false;  // It takes --no-strict and --junit.
   AddOptions* add_options = nullptr;
 };
 /// The subcommands, in the order in which --help lists them.

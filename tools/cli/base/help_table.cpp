@@ -114,8 +114,7 @@ std::vector<CommandHelp> run_command_help() {
          "Tests Raft without the storage layer, which is much faster.", RequiredTarget::store}},
        exit_codes_of_run_commands(
            "every seed passed",
-           {{Exit::unfinished,
-             "stopped early by --budget or a signal, inconclusive, or a warning with --strict"}})},
+           {{Exit::unfinished, "stopped early by --budget or a signal, or inconclusive"}})},
       {"sim hunt",
        {{"sim hunt --runs 100 --without corpus",
          "Tries 100 new random clusters, and shrinks the first failure."},
@@ -125,8 +124,7 @@ std::vector<CommandHelp> run_command_help() {
          RequiredTarget::store}},
        exit_codes_of_run_commands(
            "no failure was found",
-           {{Exit::unfinished,
-             "interrupted by a signal, inconclusive, or a warning with --strict"}})},
+           {{Exit::unfinished, "interrupted by a signal, or inconclusive"}})},
       {"sim new",
        {{"sim new python my_raft",
          "Writes a Raft skeleton to fill in, with instructions for testing it."},
@@ -147,8 +145,7 @@ std::vector<CommandHelp> run_command_help() {
         {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
        exit_codes_of_run_commands(
            "no failure was found",
-           {{Exit::unfinished,
-             "incomplete (continue with --resume), inconclusive, or a warning with --strict"}})},
+           {{Exit::unfinished, "incomplete (continue with --resume), or inconclusive"}})},
   };
 }
 
@@ -184,8 +181,7 @@ std::vector<CommandHelp> campaign_command_help() {
          "the command line is wrong, or the directory holds another campaign's results"},
         {Exit::environment},
         {Exit::unfinished, "stopped by --budget or a signal; the same command resumes the shard"},
-        {Exit::found,
-         "failed seeds, an inconclusive result, or a warning with --strict; do not retry"}}},
+        {Exit::found, "failed seeds or an inconclusive result; do not retry"}}},
       {"sim campaign merge",
        {{"sim campaign merge campaigns --into all.ndjson",
          "Merges all results below campaigns, and prints each kind of failure."}},
@@ -193,7 +189,7 @@ std::vector<CommandHelp> campaign_command_help() {
         kInvalidInput,
         {Exit::environment, "a file could not be read or written"},
         {Exit::unfinished, "no seed failed, but a shard is missing or not done"},
-        {Exit::found, "failed seeds, an inconclusive result, or a warning with --strict"}}},
+        {Exit::found, "failed seeds or an inconclusive result"}}},
       {"sim campaign report",
        {{"sim campaign report campaigns", "Writes campaigns/report.html."}},
        {{Exit::pass, "the report was written, even if seeds failed"},
@@ -204,8 +200,8 @@ std::vector<CommandHelp> campaign_command_help() {
 }
 
 std::vector<CommandHelp> debugging_command_help() {
-  constexpr ExitMeaning kNoFailure{Exit::usage,
-                                   "the command line or the file is wrong, or the run passes"};
+  constexpr ExitMeaning kNoFailure{
+      Exit::usage, "the command line or the file is wrong, or the run has no failure"};
   return {
       {"sim replay",
        {{"sim replay run.trace", "Repeats the run, and compares every event with the trace."},
@@ -213,8 +209,7 @@ std::vector<CommandHelp> debugging_command_help() {
         {"sim replay run.trace --page run.html", "Writes an HTML report of the run."}},
        exit_codes_of_run_commands(
            "the run passed, or the states or events that you asked for are shown",
-           {{Exit::unfinished,
-             "a damaged journal, a signal, an inconclusive result, or a warning with --strict"},
+           {{Exit::unfinished, "a damaged journal, a signal or an inconclusive result"},
             {Exit::diverged}})},
       {"sim bisect",
        {{"sim bisect a.trace b.trace", "Finds the first event in which two traces differ."},
@@ -247,8 +242,7 @@ std::vector<CommandHelp> debugging_command_help() {
         {Exit::usage, "the command line is wrong, or the file is missing or holds no history"},
         {Exit::environment, "a file could not be read or written"},
         {Exit::linearizability, "the history is not linearizable"},
-        {Exit::unfinished,
-         "stopped by --steps or a signal, inconclusive, or a warning with --strict"}}},
+        {Exit::unfinished, "stopped by --steps or a signal, or inconclusive"}}},
       {"sim tlc",
        {{"sim tlc run.ndjson --raft raft.tla --tlc tla2tools.jar",
          "Checks the actions that sim run --tla run.ndjson has written."}},
@@ -442,6 +436,7 @@ constexpr ValueName kValueNames[] = {
     {"--with", "PROGRAM"},
     {"--node-timeout", "DURATION"},
     {"--faults", "NAMES"},
+    {"--no-faults", "NAMES"},
     {"--kind", "raft|store|rpc-raft"},
     {"--stage", "STAGE"},
     {"--waive", "PROPERTIES"},

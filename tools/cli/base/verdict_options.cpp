@@ -1,8 +1,10 @@
 #include "tools/cli/base/verdict_options.hpp"
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <filesystem>
+
+#include <CLI/CLI.hpp>
+
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "tools/cli/base/path_conflict.hpp"
@@ -11,7 +13,7 @@ namespace snowflk::host::cli {
 namespace {
 
 struct VerdictOptions {
-  bool strict = false;
+  bool strict = true;
   std::string junit;
 };
 
@@ -42,6 +44,7 @@ std::optional<std::string> junit_conflict(const CLI::App& command, const std::st
 Exit run_with_verdict_options(const CLI::App& command, const VerdictOptions& options,
                               Exit strict_exit, const std::function<Exit()>& run) {
   CommandLog log;
+  log.is_strict = options.strict;
   const CurrentCommandLog current{&log};
   const auto start = std::chrono::steady_clock::now();
   const auto save = [&](Exit exit) {
@@ -58,8 +61,8 @@ Exit run_with_verdict_options(const CLI::App& command, const VerdictOptions& opt
     return Exit::environment;
   }
   Exit exit = run();
-  if (exit == Exit::pass && options.strict && !log.warnings.empty()) {
-    report_inconclusive("--strict does not accept a pass with warnings");
+  if (exit == Exit::pass && has_unaccepted_warning()) {
+    report_inconclusive(kUnacceptedWarning);
     exit = strict_exit;
   }
   return save(exit) || exit != Exit::pass ? exit : Exit::environment;
@@ -69,9 +72,10 @@ Exit run_with_verdict_options(const CLI::App& command, const VerdictOptions& opt
 
 ActionMiddleware add_verdict_options(CLI::App& command, Exit strict_exit) {
   const auto options = std::make_shared<VerdictOptions>();
-  command.add_flag("--strict", options->strict,
-                   fmt::format("Exit with {} instead of 0 if there is a warning",
-                               static_cast<int>(strict_exit)));
+  command.add_flag(
+      "--strict,!--no-strict", options->strict,
+      fmt::format("A warning makes the result inconclusive, with exit code {} [strict]",
+                  static_cast<int>(strict_exit)));
   command.add_option("--junit", options->junit, "Write a JUnit XML report to this file")
       ->check([](const std::string& path) {
         return path.empty() || path == "-" ? "expected a file name" : "";

@@ -104,6 +104,10 @@ bool has_same_outcome(const Target& target, const RunIdentity& identity, TraceFo
       without_line_number(recorded.sentence) == without_line_number(trace_footer.sentence)) {
     recorded.sentence = trace_footer.sentence;
   }
+  // Whether a run without a violation passes depends on --no-strict.
+  if (recorded.property.empty() && trace_footer.property.empty()) {
+    recorded.verdict = trace_footer.verdict;
+  }
   return recorded == trace_footer;
 }
 

@@ -25,13 +25,16 @@ ActionMiddleware add_node_options(CLI::App& command) {
                                 "Test the unmodified Maelstrom lin-kv node that this shell command "
                                 "or .wasm file runs; see docs/test/YOUR_SYSTEM.md");
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->is_maelstrom = true; });
-  command
-      .add_option("--faults", arguments->maelstrom_faults,
-                  "For --maelstrom, the faults besides partitions, delay and loss: duplicates, "
-                  "pauses, drift, crashes, restarts")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->needs(maelstrom);
+  const auto add_faults = [&](const char* flag, std::vector<std::string>& names, const char* help) {
+    command.add_option(flag, names, help)
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->needs(maelstrom);
+  };
+  add_faults("--faults", arguments->added_faults,
+             "For --maelstrom, add these faults to the defaults: duplicates, drift, restarts");
+  add_faults("--no-faults", arguments->removed_faults,
+             "For --maelstrom, remove these default faults: pauses, crashes, restarts");
   command.add_option("--node-timeout", arguments->timeout_text,
                      "The timeout for each reply of the --node or --maelstrom program [10s]");
   command.add_flag("--process-per-start", arguments->process_per_start,

@@ -19,7 +19,8 @@ namespace {
 Exit print_seeds_summary(const sim::Scope& scope, SearchDriver& driver) {
   const SearchSummary& totals = driver.summary();
   Summary line;
-  line.add("seeds", totals.runs()).add("passed", totals.passed).add("failed", totals.failed);
+  line.add("seeds", totals.runs()).add("passed", driver.passed()).add("failed", totals.failed);
+  line.add_count("inconclusive_seeds", totals.inconclusive);
   line.add("events", totals.events);
   line.add("events_per_s", per_second(totals.events, static_cast<u64>(driver.elapsed().count())));
   line.add_count("excused", totals.evidence.excused_runs)
@@ -121,15 +122,7 @@ void print_seed(const LoadedScenario& loaded, const CompletedRun& run,
   if (stdout_is_terminal()) driver.clear_status();
   Output& out = driver.out();
   if (!is_brief && !arguments.json && loaded.scenario.swarm) out.line(faults_line(loaded, run));
-  // `sim run --seed N --json` prints no summary, so its one object carries the caveats.
-  const bool is_single_json_result =
-      arguments.json && arguments.seeds.empty() && exit_code_for(run) == Exit::pass;
-  const Assessment caveats = is_single_json_result ? assess(run.result.evidence) : Assessment{};
-  if (caveats.inconclusive.empty() && caveats.warnings.empty()) {
-    out.write(result_lines(loaded, run, arguments.json));
-  } else {
-    out.line(json_object(loaded, run, &caveats));
-  }
+  out.write(result_lines(loaded, run, arguments.json));
   if (stdout_is_terminal() || arguments.json) out.flush();
 }
 

@@ -137,7 +137,7 @@ Exit run(const Target& target, const FailureArguments& arguments) {
     print_error(kInterruptedMessage);
     return Exit::unfinished;
   }
-  if (failure.none()) return fail_with(failed_run->origin() + " passes");
+  if (failure.none()) return fail_with(failed_run->origin() + " has no failure to explain");
   if (is_script_error(failure)) {
     return fail_with("this is an error in the scenario: " + failure.sentence);
   }

@@ -117,7 +117,7 @@ Exit run(const Target& target, const ShrinkArguments& arguments) {
   if (failure.none()) {
     const bool expects_failure = failed_run->loaded.scenario.verdict.has_value();
     return fail_with(
-        fmt::format("{} passes{}", failed_run->origin(),
+        fmt::format("{} has no failure to shrink{}", failed_run->origin(),
                     expects_failure ? ": remove its \"verdict\" to shrink that failure" : ""));
   }
   if (failure.kind == sim::ViolationKind::mistake) {

@@ -337,14 +337,15 @@ std::string why_inconclusive(const std::string& members) {
   const auto reason_in = [](const Scenario& scenario) {
     RunResult result = run(scenario, scenario.seed, nullptr);
     CHECK_FALSE(result.violation);
-    return result.evidence.warnings[kInconclusiveWarning];
+    return result.evidence.warnings[kInconclusiveWarning] +
+           result.evidence.warnings["stale_schedule"];
   };
   std::string reason = reason_in(loaded_with(members));
   CHECK(reason_in(parse(migrated_text(file_with(members))).value()).empty() == reason.empty());
   return reason;
 }
 
-TEST_CASE("a migrated recorded schedule that skips a step is inconclusive") {
+TEST_CASE("a recorded schedule of any format that skips a step is inconclusive") {
   const std::string head = R"("recorded": true, "heal": false, "manual": ["timers", "messages"],
       "script": [{"run": "10ms"}, {"campaign": 1})";
   const std::string stale = R"(, {"deliver": "append_entries", "link": "2->3")";
@@ -353,8 +354,8 @@ TEST_CASE("a migrated recorded schedule that skips a step is inconclusive") {
   CHECK(why_inconclusive(R"("form": 2, )" + head + stale + "}]") != "");
   CHECK(why_inconclusive(R"("mode": "protocol", )" + head + stale + "}]") != "");
   CHECK(why_inconclusive(head + stale + R"(, "optional": true}])") == "");
-  // A bug fix may explain the skipped steps of a new schedule, so it only gets a warning.
-  CHECK(why_inconclusive(R"("format": 3, )" + head + stale + "}]") == "");
+  CHECK(why_inconclusive(R"("format": 3, )" + head + stale + "}]") != "");
+  CHECK(why_inconclusive(R"("format": 3, "lenient": true, )" + head + stale + "}]") == "");
 }
 
 TEST_CASE("an old random world with a seed is inconclusive") {

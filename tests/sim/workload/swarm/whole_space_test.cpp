@@ -6,6 +6,7 @@
 #include "core/kv/command.hpp"
 #include "core/kv/synopsis.hpp"
 #include "sim/systems/raft/node_options.hpp"
+#include "sim/systems/user_store/store_worlds.hpp"
 #include "sim/workload/commands/command_workload.hpp"
 #include "sim/workload/swarm/swarm.hpp"
 #include "tests/catch.hpp"
@@ -23,6 +24,21 @@ TEST_CASE("every option of a world has different values in different worlds") {
   for (u64 seed = 1; seed <= 3000; ++seed) {
     const WorldOptions world = swarm_options(seed, seed % 8 == 0 ? Mode::beyond : Mode::swarm);
     add_all(world.network, world.disk, world.clock, world.faults, world.workload, world.node);
+  }
+  // Some options serve only black boxes, whose bugs no checker of internal state can find.
+  const AnyStore store;
+  const AnyProtocol black_box{.name = "a store", .messages = {"note"}, .store = &store};
+  for (u64 seed = 1; seed <= 200; ++seed) {
+    const WorldOptions world =
+        swarm::adapt_world_to_store(swarm_options(seed, Mode::protocol), black_box, {1, 1});
+    const FaultOptions& faults = world.faults;
+    add("shifting_partitions", faults.shifting_partitions);
+    add("fault_after_request_ppm", faults.fault_after_request_ppm);
+    add("partial_step_ppm", faults.partial_step_ppm);
+    add("distinct_values", world.workload.distinct_values);
+    add("odd_text_ppm", world.workload.odd_text_ppm);
+    add("write_ppm", world.workload.write_ppm);
+    add("burst_ppm", world.workload.burst_ppm);
   }
   for (const BoundRow& row : kBoundRows) CHECK(values.contains(row.field.name));
   values.erase("lying_sync_ppm");        // No store is durable on such a disk.

@@ -34,6 +34,8 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
   title.append(element('h1', {}, live ? 'Live cluster' : (lesson?.title ?? run.title)));
   if (lesson?.place) title.append(element('span', { class: 'soft' }, `Lesson ${lesson.place}`));
   if (run.failed && !play) title.append(element('span', { class: 'verdict failed' }, 'Failed'));
+  else if (run.inconclusive)
+    title.append(element('span', { class: 'verdict failed' }, 'Inconclusive'));
   else if (!lesson && !live && !play)
     title.append(element('span', { class: 'verdict passed' }, 'Passed'));
   const tools = element(

@@ -198,7 +198,10 @@ export class Run {
     return Number(seed) === 0 ? scenario : `${scenario}, seed ${seed}`;
   }
   get failed(): boolean {
-    return this.head.run.verdict !== 'pass';
+    return this.head.run.verdict !== 'pass' && !this.inconclusive;
+  }
+  get inconclusive(): boolean {
+    return this.head.run.verdict === 'inconclusive';
   }
   get events(): number {
     return this.head.events;

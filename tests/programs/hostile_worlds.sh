@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Bugs that only varied clients or a crash in the middle of a step reveal, the declarations that
+# turn those off, and nodes that are busy for ever.
+#
+# usage: hostile_worlds.sh BIN [RULE]
+# shellcheck source=tests/programs/common.sh
+# shellcheck disable=SC2034,SC2317  # The table uses these variables and functions.
+. "$(dirname "$0")/common.sh"
+cp "$top"/tests/programs/maelstrom/register.py "$top"/tests/programs/classic/raft.py .
+
+cat >careless.py <<'END'
+"""A single Maelstrom node. Its argument selects a bug."""
+import json, sys
+from register import data, execute, reply
+
+bug, replies = sys.argv[1], {}
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if body["type"] == "init":
+        reply(message, type="init_ok")
+        continue
+    if bug == "zero" and data.get(str(body["key"])) == 0:
+        del data[str(body["key"])]
+    request = {"client": message["src"], "number": body["msg_id"]}.get(bug, json.dumps(message))
+    if (request, body["type"]) not in replies:
+        replies[request, body["type"]] = execute(body)
+    reply(message, **replies[request, body["type"]])
+END
+
+swarm() { exits "$1" snowflk sim swarm --seeds "1..$2" --quiet --failures none "${@:3}"; }
+raft() { echo "python3 raft_variants.py $1 '${2:-{\}}'"; }
+
+finds_in_store() {  # CODE_FOR_EACH_REQUEST [DECLARATION_THAT_HIDES_IT]
+  swarm 5 80 --nodes 1 --node "python3 odd_store.py '$1'"
+  [ $# = 1 ] ||
+    swarm 0 80 --nodes 1 --node "python3 odd_store.py '$1' 'Odd.survives[\"$2\"] = False'"
+}
+
+finds_late_store() {  # INPUT PROPERTY
+  export LATE=$1
+  exits 3 snowflk sim hunt --runs 500 --node "$(raft SendsFirst)"
+  says "$2 does not hold"
+  grep -q '"at": "before call"' ./*.min.json || fail "the shrunk scenario lacks the crash"
+  exits 3 eval "$(offered 'to read its story')"
+  green snowflk sim hunt --runs 60 --node "$(raft SendsFirst '{"partial_steps": false}')"
+}
+
+run_table "${2:-}" 3<<'END'
+finds_in_store 'self.stored = {k: v for k, v in self.stored.items() if v}' repeated_values
+finds_in_store 'request.value = request.value.strip()' any_text
+finds_in_store 'request.value = request.value[:100]' any_text
+finds_in_store 'request.key = request.key[:2]'
+finds_in_store 'self.stored = dict(list(self.stored.items())[-16:])'
+
+swarm 5 40 --nodes 1 --maelstrom 'python3 careless.py zero'
+swarm 5 10 --nodes 1 --maelstrom 'python3 careless.py client'
+swarm 5 10 --nodes 1 --maelstrom 'python3 careless.py number'
+swarm 0 40 --nodes 1 --maelstrom 'python3 careless.py none'
+
+finds_late_store request_vote vote_once
+finds_late_store append_entries committed_is_stored
+LATE=proposal swarm 0 60 --node "$(raft SendsFirst)"
+
+MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --node 'python3 raft.py'
+MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --maelstrom classic_raft
+swarm 0 20 --node 'python3 raft.py'
+swarm 0 20 --maelstrom classic_raft
+
+swarm 4 1 --node 'python3 flawed_stores.py SplitBrain 0'; says 'is a timer too short'
+swarm 4 1 --nodes 3 --node "$(raft PingPong)"; says 'answer each other'
+END
