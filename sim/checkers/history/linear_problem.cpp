@@ -174,8 +174,9 @@ class LinearProblemBuilder {
     std::map<WatchToken, bool> was_returned;
     for (const LinearOperation& operation : problem_.operations) {
       if (operation.never_writes) continue;
-      for (const WatchToken& token : watch_conditions(operation.command))
+      for (const WatchToken& token : watch_conditions(operation.command)) {
         was_returned[token] = false;
+      }
     }
     problem_.watch_tokens.assign(problem_.operation_key_indexes.size(), -1);
     for (LinearOperation& operation : problem_.operations) {

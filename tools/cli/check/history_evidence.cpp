@@ -1,7 +1,6 @@
 #include "tools/cli/check/history_evidence.hpp"
 
 #include <algorithm>
-#include <map>
 #include <ranges>
 
 #include <fmt/format.h>
@@ -12,28 +11,24 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Most warnings skip smaller histories, which are usually hand-written examples.
+/// Smaller histories get no warning, because they are usually hand-written examples.
 constexpr u64 kHistoryOperationsMin = 20;
 
 /// Acknowledged writes. A store may lose one unnoticed unless its key is read afterwards.
 struct WriteCounts {
   u64 all = 0;
   u64 read_afterwards = 0;
-  bool has_shared_key = false;  // two clients have used the same key
 };
 
-WriteCounts count_writes(const sim::LinearProblem& problem, const sim::History& history) {
+WriteCounts count_writes(const sim::LinearProblem& problem) {
   WriteCounts writes;
   std::vector<u64> last_read(problem.key_count);  // the event at which it was invoked
-  std::map<u64, u64> client_by_key;
   for (const sim::LinearOperation& operation : problem.operations | std::views::reverse) {
     if (operation.participation != sim::Participation::required) continue;
     const bool reads = !operation.accepts_any_reply && !operation.is_plain_set &&
                        operation.command.words[0] != "MSET";
-    const u64 client = history.operation(operation.id).process;
     for (std::size_t at = 0; at < operation.command.key_count(); ++at) {
       const auto key = problem.key_index(operation, at);
-      writes.has_shared_key |= client_by_key.emplace(key, client).first->second != client;
       if (reads) last_read[key] = std::max(last_read[key], operation.invoked);
       if (operation.never_writes) continue;
       writes.all += 1;
@@ -98,6 +93,7 @@ Assessment assess_history(const sim::History& history) {
     return {.inconclusive = "the history has no successful operation that can be checked"};
   }
   Assessment result;
+  if (history.operations().size() < kHistoryOperationsMin) return result;
   if (answered_count * 10 < std::ssize(history.operations())) {
     result.warnings.push_back(
         fmt::format("only {} of {} operations succeeded and could be checked; record a history "
@@ -107,7 +103,7 @@ Assessment assess_history(const sim::History& history) {
     warn_about_failing_commands(history, result.warnings);
     warn_about_early_end(history, result.warnings);
   }
-  const WriteCounts writes = count_writes(problem, merged ? merged->history : history);
+  const WriteCounts writes = count_writes(problem);
   if (writes.read_afterwards == 0) {
     result.warnings.emplace_back(
         "no key is read after a write to it has completed, so lost writes and stale reads would go "
@@ -117,10 +113,6 @@ Assessment assess_history(const sim::History& history) {
         fmt::format("only {} of {} writes are followed by a read of their key, so most could be "
                     "lost unnoticed; read each key at the end",
                     writes.read_afterwards, writes.all));
-  } else if (!writes.has_shared_key && writes.all >= kHistoryOperationsMin) {
-    result.warnings.emplace_back(
-        "no two clients use the same key, so replicas that disagree could pass; let clients share "
-        "keys");
   }
   if (repeats_values(problem)) {
     result.warnings.emplace_back(

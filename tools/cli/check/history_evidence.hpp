@@ -6,7 +6,6 @@
 
 namespace snowflk::host::cli {
 
-/// The result's warnings are advice on the workload: the history itself was checked completely.
 Assessment assess_history(const sim::History& history);
 
 }  // namespace snowflk::host::cli

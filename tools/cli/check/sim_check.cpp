@@ -1,7 +1,9 @@
 // `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
 // come from any system; docs/test/HISTORIES.md describes the supported formats.
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <iterator>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -175,19 +177,19 @@ void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diag
   }
 }
 
-/// Prints the notes and warnings about a linearizable history, and returns its exit code.
-Exit assess_pass(const sim::History& history, std::vector<std::string> unchecked_parts) {
+/// Prints the warnings about a linearizable history, and returns its exit code.
+Exit assess_pass(const sim::History& history, const std::vector<std::string>& unchecked_parts) {
   Assessment assessment = assess_history(history);
-  for (const std::string& advice : assessment.warnings) print_error("note: " + advice);
-  assessment.warnings = std::move(unchecked_parts);
+  std::ranges::copy(unchecked_parts, std::back_inserter(assessment.warnings));
   return report_assessment(assessment);
 }
 
 Exit print_verdict(const sim::History& history, const CheckResult& result,
                    const CheckArguments& arguments) {
   const Exit exit = result.exit;
-  if (exit == Exit::linearizability)
+  if (exit == Exit::linearizability) {
     log_failure({"history", "linearizability", result.verdict.sentence});
+  }
   const Evidence evidence{.operations = sim::scenario::count_operations(history, 0)};
   Summary evidence_line;
   evidence_line.add("answered", evidence.all_operations().answered)
@@ -244,7 +246,7 @@ Exit run_check(const CheckArguments& arguments) {
         return find_unchecked_parts(*history, diagnostics, result.verdict, arguments.limits, rules,
                                     arguments.clock_skew.value_or(Duration{0}));
       });
-  if (result.exit == Exit::pass) result.exit = assess_pass(*history, std::move(unchecked_parts));
+  if (result.exit == Exit::pass) result.exit = assess_pass(*history, unchecked_parts);
   if (!arguments.page.empty()) {
     const std::string page = with_elapsed_status("finding partial linearizations", [&] {
       const auto merged = sim::merge_calls(*history);

@@ -143,8 +143,9 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
     }
     number = events.named_process(process->text);
   }
-  if (!number || *number < 0)
+  if (!number || *number < 0) {
     return std::unexpected("expected a whole number or a name as :process");
+  }
   const auto parsed = type != nullptr ? parse_event_type(type->text) : std::nullopt;
   if (!parsed) return std::unexpected("expected :invoke, :ok, :fail or :info as :type");
   if (f == nullptr || !is_scalar(*f)) {
@@ -166,6 +167,9 @@ ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
     if (const ParseStatus parse_status = set_event_value(*value, event, events); !parse_status) {
       return parse_status;
     }
+  }
+  if (const Edn* error = edn.find("error"); error != nullptr) {
+    event.error = error->items.empty() ? error->text : error->items[0].text;
   }
   return add_jepsen_event(event, events);
 }

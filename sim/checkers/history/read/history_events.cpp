@@ -27,6 +27,12 @@ bool touches_no_key(std::string_view name) {
 
 bool is_plain_read(const ParsedEvent& event) { return event.f == "read" || event.f == "get"; }
 
+/// Maelstrom's errors for a cas that was executed, and found another value or none.
+bool reports_cas_mismatch(const ParsedEvent& event) {
+  return event.f == "cas" && event.type == EventType::fail &&
+         (event.error == "precondition-failed" || event.error == "key-does-not-exist");
+}
+
 bool is_plain_write(const ParsedEvent& event) {
   return event.f == "write" || event.f == "put" || event.f == "append" || event.f == "cas";
 }
@@ -315,7 +321,11 @@ ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events) {
     if (parse_status && is_ok && call != nullptr) {
       parse_status = check_completion(*call, event, events.diagnostics());
     }
-    return parse_status ? events.finish(event, to_redis_reply(event)) : parse_status;
+    if (!parse_status) return parse_status;
+    if (!reports_cas_mismatch(event)) return events.finish(event, to_redis_reply(event));
+    ParsedEvent answer = event;
+    answer.type = EventType::ok;
+    return events.finish(answer, reply::kNil);
   }
   const CommandOrError words = to_redis_command(event);
   if (!words) return std::unexpected(words.error());

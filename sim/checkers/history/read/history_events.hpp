@@ -40,6 +40,7 @@ struct ParsedEvent {
   std::optional<std::string> value;
   std::optional<std::string> old_value;  // the expected value of a cas
   std::vector<TxnStep> steps;            // the reads and writes of a txn
+  std::string error;                     // the text or name that explains a failure
   u64 line = 0;
   bool has_time = false;   // `at` is a recorded time, not a line number
   bool has_key = false;    // the file names the key

@@ -110,6 +110,10 @@ ParseStatus add_jepsen_json_event(const Json& json, ParsedEvent event, HistoryEv
         fmt::format(R"("{}" is ignored; {} takes "key" and "value")", name, event.f));
   }
   event.ignored_fields = fields_except(json, {"value"});
+  if (json.contains("error")) {
+    const Edn error = edn_of(json["error"]);
+    event.error = error.items.empty() ? error.text : error.items[0].text;
+  }
   event.has_key = json.contains("key");
   event.key = event.has_key ? json_to_string(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");

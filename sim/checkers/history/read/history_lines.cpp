@@ -115,6 +115,11 @@ class LineReader {
   History take() { return events_.take(); }
 
  private:
+  static void put(Edn& map, std::string_view name, Edn value) {
+    map.items.push_back({.kind = Edn::Kind::keyword, .text = std::string{name}, .items = {}});
+    map.items.push_back(std::move(value));
+  }
+
   /// Turns the columns into the map that history.edn has for the same event.
   ParseStatus parse_event_line(std::string_view text, u64 line_number) {
     const std::string_view process = take_word(text);
@@ -138,22 +143,26 @@ class LineReader {
     }
 
     Edn event{.kind = Edn::Kind::map, .text = {}, .items = {}, .line = line_number};
-    const auto put = [&event](std::string_view name, Edn value) {
-      event.items.push_back({.kind = Edn::Kind::keyword, .text = std::string{name}, .items = {}});
-      event.items.push_back(std::move(value));
-    };
     for (const auto& [name, word] : {std::pair{"process", process}, {"type", type}, {"f", f}}) {
       EdnReader reader{word};
       auto column = reader.has_more() ? reader.next() : Edn{};
       if (!column) return std::unexpected(column.error().what);
-      put(name, std::move(*column));
+      put(event, name, std::move(*column));
     }
+    return finish_event_line(std::move(event), type, text);
+  }
+
+  /// Adds the value and the error in `text`, which is the rest of the line, to the event.
+  ParseStatus finish_event_line(Edn event, std::string_view type, std::string_view text) {
     const bool needs_value = type == ":invoke" || type == ":ok";
     if (EdnReader reader{text}; reader.has_more()) {
       auto value = reader.next();
       if (!value && needs_value) return std::unexpected(value.error().what);
-      if (value) put("value", std::move(*value));
+      if (value) put(event, "value", std::move(*value));
       if (value) text = reader.rest();
+    }
+    if (EdnReader reader{text}; type == ":fail" && reader.has_more()) {
+      if (auto error = reader.next()) put(event, "error", std::move(*error));
     }
     // Detect a second event on the line. Jepsen separates columns with tabs; without them, a match
     // may just be error text.
@@ -161,7 +170,7 @@ class LineReader {
     if (!second_event.empty() && (needs_value || second_event.contains("\t:"))) {
       return std::unexpected("expected one event in a line, found two");
     }
-    check_trailing_text(type, text, line_number);
+    check_trailing_text(type, text, event.line);
     in_error_text_ = !text.empty();
     return add_edn_event(event, events_);
   }
