@@ -175,9 +175,16 @@ void for_each_running_node(const World& world, Visit visit) {
   }
 }
 
+/// An expectation about all running members must not hold merely because there is none.
+Mismatch expect_running_member(const World& world) {
+  const auto runs = [&](NodeId node) { return world.is_up(node) && world.members().has(node); };
+  if (std::ranges::any_of(world.nodes(), runs)) return std::nullopt;
+  return "no member is running, so the expectation cannot be checked";
+}
+
 Mismatch values_mismatch(const ScenarioExpectation& expectation, const World& world,
                          const Bindings& bindings) {
-  Mismatch first_mismatch;
+  Mismatch first_mismatch = expect_running_member(world);
   for_each_running_node(world, [&](NodeId node) {
     if (!first_mismatch && world.members().has(node)) {
       first_mismatch = value_mismatch(expectation, world, node, bindings);
@@ -274,6 +281,7 @@ Mismatch leaders_mismatch(const ScenarioExpectation& expectation, const World& w
 
 Mismatch logs_equal_mismatch(const ScenarioExpectation& expectation, const World& world,
                              const Bindings& bindings) {
+  if (Mismatch nobody = expect_running_member(world)) return nobody;
   NodeId first;
   Mismatch difference;
   for_each_running_node(world, [&](NodeId node) {
@@ -295,7 +303,7 @@ Mismatch logs_equal_mismatch(const ScenarioExpectation& expectation, const World
 
 Mismatch term_max_mismatch(const ScenarioExpectation& expectation, const World& world,
                            const Bindings& bindings) {
-  Mismatch first_mismatch;
+  Mismatch first_mismatch = expect_running_member(world);
   for_each_running_node(world, [&](NodeId node) {
     const auto raft = world.raft(node);
     if (!raft || raft->term.value <= expectation.number) return;
