@@ -42,7 +42,7 @@ case $framework in
 esac
 green cmake --install "$build" --prefix prefix --component development
 read -ra installed < <(PKG_CONFIG_PATH=prefix/lib/pkgconfig pkg-config --cflags --libs snowflk)
-echo '{"story": "s", "nodes": 1, "script": [{"until": "leader"}, {"propose": ["add"]},
+echo '{"format": 3, "story": "s", "nodes": 1, "script": [{"until": "leader"}, {"propose": ["add"]},
   {"propose": ["add"]}]}' >two_adds.json
 export RC_PARAMS="seed=1 max_success=2" PATH=$build/bin:$PATH
 

@@ -48,6 +48,17 @@ TEST_CASE("a property run is checked only by its property") {
              Catch::Contains("in your property"));
 }
 
+TEST_CASE("the caller sees what a property has counted") {
+  u64 calls = 0;
+  u64 last_event = 0;
+  CHECK(watch<SoundDepot>({kSmallWorld}, [&](const RunView& run) {
+    calls += 1;
+    last_event = run.event;
+  }));
+  CHECK(calls > 0);
+  CHECK(calls <= last_event);
+}
+
 TEST_CASE("a property that returns false is violated") {
   const auto until = [](u64 last_event) {
     return watch<SoundDepot>({kSmallWorld},

@@ -167,7 +167,8 @@ struct RunView {
 };
 
 /// A property to check after each event, in a child process. It signals a violation by throwing,
-/// by failing an assertion, or by returning false.
+/// by failing an assertion, or by returning false. If it holds, the world is run again in the
+/// caller, which therefore sees the changes to captured variables.
 struct SimProperty : std::function<void(const RunView&)> {
   SimProperty() = default;
   template <class Property>

@@ -330,7 +330,8 @@ bool rerun_in_caller(const TestCall& call, const SimResult& search_result) {
   const bool threw_unknown_exception = search_result.sentence == sim::kUnknownException;
   const bool has_crashed = search_result.verdict == "assertion" && !threw_unknown_exception &&
                            !is_skipped(search_result);
-  const bool repeats_failure = !search_result && !has_crashed;
+  const bool repeats_failure =
+      !search_result && !has_crashed && search_result.verdict != "inconclusive";
   const u64 first = call.seeds ? call.seeds->first : scenario->seed;
   try {
     for (u64 seed = first; seed < first + search_result.worlds + (repeats_failure ? 1 : 0);

@@ -121,11 +121,14 @@ SimResult execute(const TestCall& call) {
                          : with_counterexample(call, search_result);
   for (const std::string& warning : search_result.warnings) warn(warning);
   report_assertion(result);
-  // The in-process rerun comes last, because it mutates state captured by the user's callbacks.
-  if (has_verdict(search_result) && has_framework_without_adapter() &&
-      !rerun_in_caller(call, search_result) && search_result) {
-    return make_sim_result("environment",
-                           "cannot reload the scenario to check the test framework's assertions");
+  // A property may record what it sees in captured variables, which the caller checks afterwards.
+  // This rerun comes last, so that the child processes start with their original values.
+  const bool has_finished = search_result || search_result.verdict == "inconclusive";
+  const bool needs_rerun = has_framework_without_adapter()
+                               ? has_finished || has_verdict(search_result)
+                               : has_finished && call.property != nullptr;
+  if (needs_rerun && !rerun_in_caller(call, search_result) && search_result) {
+    return make_sim_result("environment", "cannot reload the scenario to rerun it in the caller");
   }
   repeat_skip(result);
   return result;
