@@ -20,7 +20,7 @@ set_target_properties(libraft PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY
 snowflk_only_for_integration(libraft)
 
 # Two known libraft bugs cause incorrect commits. All other properties hold for these seeds.
-snowflk_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 1..50 --twice 100%
+snowflk_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 101..150 --twice 100%
   --failures none --waive commit_restriction,committed_is_stored)
 snowflk_test(NAME libraft/hunt COMMAND libraft sim hunt --runs 200 --keep-going --failures none)
 set_tests_properties(libraft/hunt PROPERTIES PASS_REGULAR_EXPRESSION

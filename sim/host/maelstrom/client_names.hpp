@@ -2,6 +2,7 @@
 // numbers its messages from 1. It lives until a request gets no definite answer.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <vector>
 
@@ -19,9 +20,9 @@ class ClientNames {
 
   Sender assign(std::uint64_t request) {
     std::uint64_t client = request;
-    if (!idle_.empty()) {
-      client = idle_.back();
-      idle_.pop_back();
+    if (idle_.size() > 1) {  // At least two clients take turns, even if the node answers at once.
+      client = idle_.front();
+      idle_.pop_front();
     }
     requests_[client].push_back(request);
     return {.client = client, .message_id = requests_[client].size()};
@@ -36,7 +37,7 @@ class ClientNames {
 
  private:
   std::map<std::uint64_t, std::vector<std::uint64_t>> requests_;
-  std::vector<std::uint64_t> idle_;
+  std::deque<std::uint64_t> idle_;
 };
 
 }  // namespace snowflk::host::maelstrom

@@ -156,6 +156,7 @@ Result check_word_with_user_messages(std::span<const std::string> messages, cons
     for (const std::string& effect : std::exchange(texts, {})) {
       texts.insert(texts.end(), {"before " + effect, "after " + effect});
     }
+    texts.emplace_back("before call");
   }
   const bool is_known = value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0;
   return require(is_known, value, path, fmt::format("one of {}", fmt::join(texts, ", ")));

@@ -11,7 +11,7 @@ namespace {
 /// Faults outlast the timeouts, and clients stay on all sides: split brains and stale reads.
 void use_long_faults(Prng& prng, WorldOptions& options) {
   using enum FaultClass;
-  options.nodes = prng.chance({1, 2}) ? 5 : 3;
+  options.nodes = static_cast<u32>(3 + prng.below(3));
   const Duration length = log_uniform(prng, milliseconds(250), milliseconds(800));
   FaultOptions& faults = options.faults;
   faults.down_mean = faults.pause_mean = faults.cut_mean = faults.stall_mean = length;

@@ -83,6 +83,25 @@ void use_sparse_load(Prng& prng, WorldOptions& options) {
   }
 }
 
+void use_heavy_load(Prng& prng, WorldOptions& options) {
+  using enum FaultClass;
+  clear_profile(options);
+  options.nodes = 3;
+  options.network = {.delay_mean = log_uniform(prng, microseconds(200), milliseconds(2))};
+  options.disk.sync_mean = std::min(options.disk.sync_mean, milliseconds(1));
+  options.chaos = seconds(5);
+  FaultOptions& faults = options.faults;
+  faults.down_mean = faults.cut_mean = milliseconds(300);
+  enable_one_of({partition}, seconds(1), prng, options);
+  enable_one_of({machine_crash, power_cut}, seconds(1), prng, options);
+  WorkloadOptions& workload = options.workload;
+  workload.keys = 16;
+  workload.readers = workload.pinned_client_ppm = 0;
+  workload.write_ppm = 750'000;
+  workload.timeout = milliseconds(100);
+  spread_operations(8, log_uniform(prng, 1'024, kOperationsMax), options);
+}
+
 void vary_inputs(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 3, Stream::swarm_protocol);
   WorkloadOptions& workload = options.workload;

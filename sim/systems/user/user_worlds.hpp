@@ -8,6 +8,11 @@
 
 namespace snowflk::sim::swarm {
 
+/// The most operations in a generated world.
+inline constexpr u32 kOperationsMax = 4'095;
+/// Heavy load takes as long as twenty other worlds.
+inline constexpr Ratio kHeavyLoadShare{1, 64};
+
 /// Removes all random faults, and what an earlier profile has done to the load.
 void clear_profile(WorldOptions& options);
 
@@ -25,6 +30,10 @@ void use_unstable_elections(Prng& prng, WorldOptions& options);
 /// steady load, each new leader soon commits an entry of its own, which hides the mistakes that it
 /// makes with the entries of its predecessors (Figure 8 of the Raft paper).
 void use_sparse_load(Prng& prng, WorldOptions& options);
+
+/// Replaces the faults, network and load by thousands of writes, which reach the thresholds of
+/// snapshots, and leave a node that was away with a backlog of many batches.
+void use_heavy_load(Prng& prng, WorldOptions& options);
 
 /// Varies the keys and values, and enables crashes in the middle of a step. Half of the worlds keep
 /// unique, plain values, whose histories are the fastest to check and the easiest to read.

@@ -28,7 +28,8 @@ void UserRaftNode::after_callbacks(const InMemoryStep& step, NodeId from) {
   if (is_ahead_of_disk && !partial_step().has_sent()) return;
   const auto update = [&](const AnyServer& server) {
     Finding finding = mirror_->update(step, server, from, user_host().take_first_written_index());
-    return finding || is_ahead_of_disk ? finding : mirror_->update_commit(step, server);
+    if (!finding && !is_ahead_of_disk) finding = mirror_->update_commit(step, server);
+    return finding;
   };
   inspect(std::cref(update));
 }

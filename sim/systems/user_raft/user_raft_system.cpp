@@ -102,7 +102,9 @@ class UserRaftWorlds final : public UserWorlds {
   }
   void adapt_generated_options(WorldOptions& options, const AnyProtocol* user_code) const override {
     Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
+    user_raft_system().adopt(options, user_code);  // The profiles need its fault model.
     if (prng.chance({1, 8})) swarm::use_sparse_load(prng, options);
+    if (prng.chance(swarm::kHeavyLoadShare)) swarm::use_heavy_load(prng, options);
     swarm::vary_inputs(options);
     user_raft_system().adopt(options, user_code);
   }

@@ -27,6 +27,7 @@ WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store
   if (prng.chance(profile_share)) {
     options.system->worlds->apply_profile(static_cast<u32>(prng.next()), options);
   }
+  if (prng.chance(kHeavyLoadShare)) use_heavy_load(prng, options);
   vary_inputs(options);
   return options;
 }
@@ -36,7 +37,7 @@ void apply_store_profile(u32 number, WorldOptions& options) {
   if (fault_model_of(options).loss && prng.chance({1, 3})) return use_sparse_load(prng, options);
   clear_profile(options);
   if (prng.chance({1, 3})) return use_unstable_elections(prng, options);
-  options.nodes = prng.chance({1, 4}) ? 5 : 3;
+  options.nodes = prng.chance({1, 3}) ? static_cast<u32>(4 + prng.below(2)) : 3;
   FaultOptions& faults = options.faults;
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
   const bool is_short = prng.chance({1, 2});
@@ -77,7 +78,8 @@ void limit_workload_for_checker(WorldOptions& options) {
   workload.clients = std::clamp(workload.clients, 1U, workload.write_ppm == 0 ? 8U : 25U);
   workload.readers = std::min(workload.readers, workload.clients - 1);
   workload.keys = std::min(workload.keys, 127U);
-  workload.operations = std::min(workload.operations, 400U);
+  workload.operations =
+      std::min(workload.operations, workload.write_ppm == 0 ? 400 : kOperationsMax);
   workload.pipeline = 1;
 }
 
