@@ -59,7 +59,7 @@ exits 6 snowflk sim explore --crash-points crash.json --seed 1 \
 late='python3 odd_node.py 1 Odd=Late'
 green snowflk sim swarm --seeds 1..20 --node "$late"
 exits 3 snowflk sim swarm --seeds 1..5 --failures none --node "$late Late.waits=False"
-green snowflk sim run crash.json --node "tee inputs | $late | tee answers"
+green snowflk sim run crash.json --node "tee -a inputs | $late | tee -a answers"
 [ "$(grep -o '"type":"[a-z]*' inputs | sort -u | wc -l)" = 6 ] || fail "a type of input is missing"
 block "$top/docs/test/NODE_PROTOCOL.md" json >shown
 green python3 check_lines.py "$top/docs/node.schema.json" < <(cat shown inputs answers)

@@ -5,7 +5,7 @@ from typing import Any
 
 from snowflk_store import MS, Node, Request, serve
 
-TIMEOUT = int(sys.argv[2]) * MS if len(sys.argv) > 2 else 0
+TIMEOUT = int(float(sys.argv[2]) * MS) if len(sys.argv) > 2 else 0
 TABLES: dict[int, dict[str, Any]] = {}
 
 

@@ -17,6 +17,7 @@ bug, replies = sys.argv[1], {}
 for message in map(json.loads, sys.stdin):
     body = message["body"]
     if body["type"] == "init":
+        assert bug != "even" or len(body["node_ids"]) % 2
         reply(message, type="init_ok")
         continue
     if bug == "zero" and data.get(str(body["key"])) == 0:
@@ -27,6 +28,7 @@ for message in map(json.loads, sys.stdin):
     reply(message, **replies[request, body["type"]])
 END
 
+forgets_later='self.count += 1; self.count == 1000 and self.stored.clear()'
 swarm() { exits "$1" snowflk sim swarm --seeds "1..$2" --quiet --failures none "${@:3}"; }
 raft() { echo "python3 raft_variants.py $1 '${2:-{\}}'"; }
 
@@ -51,11 +53,13 @@ finds_in_store 'request.value = request.value.strip()' any_text
 finds_in_store 'request.value = request.value[:100]' any_text
 finds_in_store 'request.key = request.key[:2]'
 finds_in_store 'self.stored = dict(list(self.stored.items())[-16:])'
+swarm 5 200 --nodes 1 --node "python3 odd_store.py '$forgets_later' 'Odd.count = 0'"
 
 swarm 5 40 --nodes 1 --maelstrom 'python3 careless.py zero'
 swarm 5 10 --nodes 1 --maelstrom 'python3 careless.py client'
 swarm 5 10 --nodes 1 --maelstrom 'python3 careless.py number'
 swarm 0 40 --nodes 1 --maelstrom 'python3 careless.py none'
+red snowflk sim swarm --seeds 1..40 --maelstrom 'python3 careless.py even'; says AssertionError
 
 finds_late_store request_vote vote_once
 finds_late_store append_entries committed_is_stored
@@ -66,6 +70,6 @@ MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --maelstrom 
 swarm 0 20 --node 'python3 raft.py'
 swarm 0 20 --maelstrom classic_raft
 
-swarm 4 1 --node 'python3 flawed_stores.py SplitBrain 0'; says 'is a timer too short'
+swarm 4 1 --node 'python3 flawed_stores.py SplitBrain 0.004'; says 'is a timer too short'
 swarm 4 1 --nodes 3 --node "$(raft PingPong)"; says 'answer each other'
 END

@@ -49,7 +49,12 @@ carries_any_message() {
   says a__b____
   says 'answers request 11 with "text"'
 }
+explores() {
+  green snowflk sim explore --priorities --budget-runs 5 --save none "${stay_up[@]}" \
+    --maelstrom maelstrom_node
+}
 shrinks_to_its_faults() {  # The heartbeats need no steps.
+  local stay_up=(--no-faults "crashes,pauses")
   finds 5 'not linearizable' 'python3 failover.py'
   grep -qE '"(cut|jam)":' ./*.min.json || fail "the script has no partition"
   ! grep -E '"(deliver|wake|network)":' ./*.min.json || fail "the script is not simplified"
@@ -119,8 +124,7 @@ shrinks_to_its_faults
 scripts_faults_exactly 2..6
 replays
 runs_a_campaign
-green snowflk sim explore --priorities --budget-runs 5 --save none \
-  --no-faults crashes --maelstrom maelstrom_node
+explores
 finds 7 'waits for a mutex that thread 2 holds' 'maelstrom_node deadlock'
 swarm 5 1..5 'python3 odd.py 11'
 swarm 3 1..30 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
@@ -138,7 +142,7 @@ reports 7 stuck 'is deadlocked: thread 1 waits for a lock or condition'
 reports 3 alarm 'sets a timer that raises a signal'
 reports 7 abort 'was killed by SIGABRT'; says 'last words'
 reports 7 exit 'exited with code 1'; says lin-kv
-reports 7 panic 'its first panic:'
+reports 3 panic 'panicked at log.rs:7'
 reports 4 flood 'floods the network with gossip'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
 reports 3 thread 'an uncaught error ended a thread'

@@ -19,6 +19,9 @@ scenario restart '"nodes": 1, "script": [{"run": "5ms"}, {"propose": ["SET", "x"
 scenario busy '"duration": "900ms", "workload": {"operations": 500, "think_mean": "1ms"}'
 scenario rare_crashes '"duration": "1s", "faults": {"process_crash_every": "1h"}'
 scenario unanswered "$workload"', "duration": "50ms", "heal": false'
+scenario all_down '"format": 3, "heal": false, "script": [{"power_cut": "all"}],
+  "expect": {"value": {"x": 1}}'
+scenario brief '"format": 3, "swarm": true, "duration": "2s"'
 scenario fails '"script": [{"until": "leader", "within": "1ms"}]'
 scenario missed '"duration": "1s", "forks": [{"event": 1000000, "seed": 1}]'
 scenario stale '"format": 3, "recorded": true, "manual": ["messages"], "heal": false,
@@ -41,15 +44,22 @@ sed '$s/1/nil/' good.log >wrong.log
 printf '0 :invoke :write %s\n0 :fail :write %s\n' {2..20}{,} >refused.log
 cat good.log refused.log >thin.log
 for _ in {1..12}; do cat good.log; done >same.log
-printf '0 :invoke :write 1\n1 :invoke :read nil\n0 :ok :write 1\n1 :ok :read 1\n' >concurrent.log
+{
+  printf '%s :invoke :read nil\n' {1..20}
+  cat unread.log
+  printf '%s :ok :read 1\n' {1..20}
+} >concurrent.log
+printf '1 :invoke :cas [1 2]\n1 :fail :cas [1 2] [:%s "no"]\n' precondition-failed |
+  cat good.log - >mismatch.log
+sed s/precondition-failed/temporarily-unavailable/ mismatch.log >unavailable.log
 echo '0 :invoke :write' | cat good.log - >no_value.log
 
 printf '0 :invoke :write %s\n0 :info :write %s\n' {2..21}{,} |
   awk '{ $1 = int((NR + 1) / 2) } 1' | cat good.log - >timeouts.log
 for _ in {1..5}; do tail -n 2 good.log; done >>timeouts.log
 cat same.log refused.log refused.log >ends_early.log
-cat same.log same.log >one_client.log
-for key in {1..11}; do
+for _ in {1..20}; do cat unread.log; done >only_writes.log
+for key in {1..21}; do
   printf '{:process 0 :type :%s :f :write :value [%s 1]}\n' invoke "$key" ok "$key"
 done >keys.edn
 printf '{:process 0 :type :%s :f :read :value [1 %s]}\n' invoke nil ok 1 >>keys.edn
@@ -111,7 +121,7 @@ says_inconclusive_everywhere() {
   exits 8 sim run "$@" --seeds 1..2 --json
   json_holds 'verdict == "inconclusive"'
   exits 42 sim campaign run "$@" --count 2
-  exits 42 sim campaign report campaigns --into campaign.html
+  green sim campaign report campaigns --into campaign.html
   grep -q '<h1>.*inconclusive' campaign.html || fail "the campaign's report has another heading"
 }
 
@@ -132,11 +142,6 @@ warns() {  # STRICT_CODE TEXT
   never_passes
   green python3 check_junit.py report.xml 0 1
   says "$2"
-}
-
-advises() {  # TEXT HISTORY
-  never_warns check "$2"
-  grep 'note: ' out | grep -qF -- "$1" || fail "it does not note: $1"
 }
 
 never_warns() {
@@ -209,7 +214,7 @@ program=chain has_evidence    swarm --seeds 1..30
 in_campaigns has_evidence     clients.json
 prints 0 'answered=2 by_kind=GET:1,SET:1'                           check good.log --strict
 prints_json 0 'by_kind == {"GET": 1, "SET": 1} and warnings == []'  check good.log
-prints_json 0 'len(warnings) == 1 and not inconclusive'             check thin.log
+prints_json 8 'len(warnings) == 1 and inconclusive'                 check thin.log
 prints_json 8 'answered == 0 and inconclusive'                      check refused.log
 prints_json 8 'inconclusive'                                        hunt --runs 2 "${refusing[@]}"
 prints_json 8 'list(evidence["warnings"]) == ["stale_schedule"]'    run stale.json
@@ -229,8 +234,7 @@ in_campaigns 'is_inconclusive 42'  unanswered.json
 says_inconclusive_everywhere  unanswered.json
 says_inconclusive_everywhere  stale.json
 
-warns 8 'operations were answered before'  swarm --seeds 1..5 "${late[@]}"
-warns 8 'operations were answered before'  hunt --runs 5 "${late[@]}"
+warns 8 'operations were answered before'  run brief.json --seeds 1..20 "${late[@]}"
 warns 8 'GET operations were answered'     run busy.json --seeds 1..3 --node "$flawed LateReads 999"
 warns 8 'a node crashed in only'           run rare_crashes.json --seeds 1..20
 warns 8 'no node may crash'                swarm --seeds 1 --node "$flawed Volatile"
@@ -256,14 +260,17 @@ warns 8 'recorded steps no longer apply'   run stale_store.json --node "$flawed 
 warns 8 'recorded steps no longer apply'   replay stale.trace
 prints 3 'without a restart'               run clients.json --node "$variant FallingCommit"
 warns 8 'a node sets a timer of'           swarm --seeds 1 --node "$flawed RareTimer 300000"
-advises 'only 2 of 21 operations'  thin.log
-advises 'no key is read after a write'  unread.log
-advises 'no key is read after a write'  concurrent.log
-advises 'only 1 of 21 SET operations'  timeouts.log
-advises 'only 1 of 11 writes'  keys.edn
-advises 'none of the last 38'  ends_early.log
-advises 'let clients share keys'  one_client.log
-advises 'write unique values'  same.log
+warns 8 'only 2 of 21 operations'          check thin.log
+warns 8 'no key is read after a write'     check only_writes.log
+warns 8 'no key is read after a write'     check concurrent.log
+warns 8 'only 1 of 21 SET operations'      check timeouts.log
+warns 8 'only 1 of 21 writes'              check keys.edn
+warns 8 'none of the last 38'              check ends_early.log
+never_warns                                check unread.log
+never_warns                                check unavailable.log
+prints 5 'not linearizable'                check mismatch.log
+prints 3 'no member is running'            run all_down.json
+warns 8 'write unique values'              check same.log
 warns 8 'without ever calling write'  run restart.json --seeds 1 --twice 0 --node "$flawed Global"
 warns 8 'a waived property hides wrong answers'     run restart.json "${forgetful[@]}"
 warns 8 'this write has no value'          check no_value.log

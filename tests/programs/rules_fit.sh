@@ -37,11 +37,11 @@ finds_split_brain() {  # CLASS TIMEOUT_MS
   ((12 <= failed && failed <= 36)) || fail "$failed seeds fail"
 }
 
-is_unscaled() {
+is_unscaled() {  # CODE
   local default
-  green snowflk sim "$@" --time-scale 150ms
+  exits "$1" snowflk sim "${@:2}" --time-scale 150ms
   default=$(digest)
-  green snowflk sim "$@"
+  exits "$1" snowflk sim "${@:2}"
   never_says time_scale
   [ "$(digest)" = "$default" ] || fail "the run is scaled"
 }
@@ -72,10 +72,10 @@ hunt_saves_scale() {
 
 # A corpus entry keeps its own scale, whatever that of the hunt is.
 corpus_keeps_scale() {
-  saves 0 'worlds/*.corpus' ' t5000' hunt --runs 1 --corpus worlds --time-scale 5s "$@"
+  saves 0 'worlds/*.corpus' ' t5000' hunt --runs 1 --corpus worlds --no-strict --time-scale 5s "$@"
   rerun() {
     cp -r worlds "$1"
-    green snowflk sim hunt --runs 1 --corpus "$1" --time-scale "$@" --json
+    green snowflk sim hunt --runs 1 --no-strict --corpus "$1" --time-scale "$@" --json
     grep -oP '"digest":"?\w+' out
   }
   local scaled unscaled
@@ -113,7 +113,7 @@ rejects_progress() {  # PROPERTY TEXT ROWS
 }
 
 fits_schema() {
-  green snowflk sim run calm.json --node "$1 | tee answers"
+  green snowflk sim run calm.json --node "$1 | tee -a answers"
   grep -q '"progress"' answers || fail "it reports no progress"
   green python3 check_lines.py "$top/docs/node.schema.json" <answers
 }
@@ -140,13 +140,13 @@ finds_split_brain TickingSplitBrain 5000
 prints 5 linearizability      hunt --runs 20 --failures none --node "$flawed SplitBrain 20"
 prints 0 ' time_scale=[3-6]'  swarm --seeds 1..3 --nodes 3 --strict --node "$variant Slow"
 prints 3 vote_once            hunt --runs 50 --failures none --node "MISTAKE=vote $variant Slow"
-prints 0 ' time_scale=7s '    swarm --seeds 1 --time-scale 7s "${slow_store[@]}"
+prints 0 ' time_scale=7s '    swarm --seeds 1 --time-scale 7s --no-strict "${slow_store[@]}"
 prints 42 ' --time-scale 5s'  campaign run --count 6 --nodes 3 "${split_brain[@]}"
 prints 1 'from 10ms to 10m'   swarm --seeds 1 --time-scale 9ms "${slow_store[@]}"
 prints 1 'from 10ms to 10m'   hunt --time-scale 11m "${slow_store[@]}"
 prints 1 'for your own'       swarm --seeds 1 --time-scale 1s
-is_unscaled  run random.json --seeds 1..3 "${split_brain[@]}"
-is_unscaled  swarm --seeds 1..3 --node 'python3 my_raft.py'
+is_unscaled 5  run random.json --seeds 1..3 "${split_brain[@]}"
+is_unscaled 0  swarm --seeds 1..3 --node 'python3 my_raft.py'
 hunt_saves_scale    "${split_brain[@]}"
 corpus_keeps_scale  --node "$flawed Volatile"
 

@@ -42,17 +42,17 @@ echo '{"story": "Two crashes.", "script": [{"crash": [1, 2]}, {"run": "500ms"},
 green chain sim explore --crash-points last.json
 
 odd() {  # odd CODE WORDS FOR_EACH_REQUEST [FOR_THE_CLASS]
-  exits "$1" snowflk sim swarm --seeds 1..2 --nodes 3..3 --twice 100% --failures none \
+  exits "$1" snowflk sim swarm --seeds 1..2 --nodes 3..3 --twice 100% --failures none --no-strict \
     --node "python3 odd_store.py '$3' '${4:-}'"
   says "$2"
 }
 odd 0 'never reached: rare' 'self.reached("asked")' 'Odd.states = ["asked", "rare"]'
 says 'reached: asked ('
-odd 5 '-> not done' 'request.value and self.random % 2 and self.not_done(request.id)'
-odd 4 'no node has served a read of k0' 'self.not_done(request.id)'
+odd 3 'one_answer' 'request.value and self.random % 2 and self.not_done(request.id)'
+odd 4 'no node has served a read of' 'self.id = 2'
 odd 3 'two steps disagree on' 'self.agree("leader", self.id)'
 odd 7 'too \x1b[2Jlate' 'self.fail("too \x1b[2Jlate")'
-odd 3 'but the result must be a value or null' 'self.reply(request.id, True)'
+odd 3 'but the result must be a value or null' 'request.value or self.reply(request.id, True)'
 odd 3 'which no client has sent to this node' 'self.reply(request.id + 1, None)'
 odd 3 'names node 4' 'self.not_done(request.id, 4)'
 odd 3 'pong, which is not in its greeting' 'self.send(self.id, "pong", 0)'
@@ -74,6 +74,6 @@ odd 1 '"operations"' '' 'Odd.operations = ["read"]'
 echo '{"story": "A cas.", "script": [{"propose": ["SET", "x", "1", "IFEQ", "0"]}]}' >cas.json
 exits 1 snowflk sim run cas.json --node 'python3 quorum_register.py'
 says 'takes only GET key and SET key value'
-green snowflk sim run cas.json --node 'tee inputs | python3 primary_backup.py | tee answers'
+green snowflk sim run cas.json --node 'tee -a inputs | python3 primary_backup.py | tee -a answers'
 green python3 check_lines.py "$top/docs/node.schema.json" < <(cat inputs answers)
 red python3 check_lines.py "$top/docs/node.schema.json" < <(sed 's/"set_timer"/"timer"/' answers)

@@ -39,6 +39,6 @@ green snowflk sim run "${raft[@]}" --waive "$symptoms,linearizability,acknowledg
 
 # The checkers cope with the states that follow a waived violation.
 for mistake in vote length truncate commit old_vote old_reply match; do
-  MISTAKE=$mistake green my_raft sim swarm --seeds 1..40 --quiet \
+  MISTAKE=$mistake green my_raft sim swarm --seeds 1..40 --quiet --no-strict \
     --waive "$symptoms,linearizability,acknowledged_survives,client_order,terms_rise,interface"
 done

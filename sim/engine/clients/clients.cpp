@@ -121,9 +121,9 @@ void Clients::begin_burst(Schedule& schedule) {
 }
 
 void Clients::begin_final_reads(Duration time_budget, Schedule& schedule) {
-  // A user's type may have nothing to read. If faults took every operation, some are sent again.
+  // If faults took every operation and an earlier round got no answer, new operations come first.
   constexpr u32 kLateOperationsMax = 32;
-  if (workload_->final_reads() == 0 && answered_operations_ == 0) {
+  if (final_reads_started_ && answered_operations_ == 0) {
     operations_left_ = std::min(options_.operations, kLateOperationsMax);
   }
   const std::size_t requests = workload_->final_reads() + operations_left_;

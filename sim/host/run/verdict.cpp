@@ -16,6 +16,7 @@ constexpr u64 kMinRunsForRatios = 20;
 constexpr u64 kMinRunsForStates = 500;
 constexpr u64 kMinOperationsForRatios = 100;
 constexpr u64 kMinOperationsForNoReplyWarning = 10;
+constexpr u64 kMinOperationsForNoSuccessWarning = 500;
 
 /// Below 10 %. Correct systems are far above that in every ratio checked here.
 bool is_small_share(u64 part, u64 whole) { return part * 10 < whole; }
@@ -33,14 +34,25 @@ void assess_reply_rates(const Evidence& evidence, std::vector<std::string>& warn
     return add("operations", all);
   }
   for (const auto& [kind, counts] : evidence.operations) {
+    // The harshest worlds leave a correct system with a small share too, but with many answers.
     const bool is_rarely_answered =
-        evidence.runs >= kMinRunsForRatios &&
+        evidence.runs >= kMinRunsForRatios && counts.answered_in_faults * 2 < evidence.runs &&
         is_small_share(counts.answered_in_faults, counts.sent_in_faults);
     const bool is_common_operation = !is_small_share(counts.sent_in_faults, all.sent_in_faults);
     if (counts.sent_in_faults >= kMinOperationsForRatios && is_common_operation &&
         (is_rarely_answered || counts.answered_in_faults == 0)) {
       add(kind + " operations", counts);
     }
+  }
+}
+
+void assess_user_commands(const Evidence& evidence, std::vector<std::string>& warnings) {
+  for (const auto& [kind, counts] : evidence.operations) {
+    if (counts.user_errors < std::max(counts.answered, kMinOperationsForNoSuccessWarning)) continue;
+    warnings.push_back(
+        fmt::format("all {} {} commands were rejected, so their effect was not tested; define "
+                    "draw() to give them valid arguments",
+                    counts.answered, kind));
   }
 }
 
@@ -130,6 +142,7 @@ Assessment assess(const Evidence& evidence) {
     if (evidence.client_runs != 0 && !is_small_sample) {
       assess_reply_rates(evidence, result.warnings);
     }
+    assess_user_commands(evidence, result.warnings);
     assess_faults(evidence, result.warnings);
     assess_coverage(evidence, result.warnings);
     assess_checks(evidence, result.warnings);

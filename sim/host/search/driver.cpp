@@ -233,7 +233,7 @@ Exit SearchDriver::finish(Summary& line, bool complete, std::string_view suffix)
         "the budget ended after only {} runs; raise --budget or --jobs", summary_.runs()));
   }
   out_.flush();
-  const bool inconclusive = report_assessment(assessment) != Exit::pass;
+  const bool inconclusive = summary_.failed == 0 && report_assessment(assessment) != Exit::pass;
   add_evidence(summary_.evidence, line);
   log_summary(line.words(suffix).line(false));
   if (!options_.json || policy_.prints_summary_with_json) out_.line(line.line(options_.json));

@@ -8,6 +8,8 @@
 #include "core/kv/service.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/workload/commands/answer_counts.hpp"
+#include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -43,6 +45,16 @@ void warn_if_unreplicated(const World& world, Evidence& evidence) {
       "tested; use --nodes 1 for a single server";
 }
 
+void count_user_errors(const World& world, Evidence& evidence) {
+  const kv::Service& service = kv::service_of(world.options().type);
+  std::size_t command = 0;
+  for (const auto& [answered, successful] : count_command_replies(world.history(), service)) {
+    const Bytes name = as_bytes(service.type()->commands()[command++].name);
+    if (answered == 0) continue;
+    evidence.operations[operation_kind({&name, 1})].user_errors += answered - successful;
+  }
+}
+
 /// The steps that found nothing to act on, other than optional ones.
 std::vector<const Step*> skipped_steps_of(const RunState& run) {
   const std::vector<Step>& script = run.scenario->script;
@@ -64,6 +76,21 @@ void warn_if_steps_skipped(const RunState& run, Warnings& warnings) {
       "schedule may have tested nothing. Search for the failure again. If your fix explains the "
       "skipped steps, mark them \"optional\": true, or add \"lenient\": true to the file",
       skipped.size(), scenario.script.size(), skipped[0]->line);
+}
+
+void warn_if_file_is_stale(const RunState& run, const std::string& unreached_deviation,
+                           Warnings& warnings) {
+  const Scenario& scenario = *run.scenario;
+  // A saved file is only expected to apply to the seed that it names.
+  if (scenario.file.find("seed") != nullptr && scenario.seed != run.world.options().seed) return;
+  if (!unreached_deviation.empty()) {
+    warnings["missed"] = "the scenario no longer applies: " + unreached_deviation;
+  }
+  warn_if_steps_skipped(run, warnings);
+  if (const Value* reason = scenario.file.find("inconclusive");
+      reason != nullptr && !run.violation) {
+    warnings[kInconclusiveWarning] = printable(reason->text);
+  }
 }
 
 /// A file that names no format is read as release 0.1 wrote it, but it may be new.
@@ -168,28 +195,31 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   const bool is_random = scenario.swarm && scenario.script.empty();
   const bool has_all_faults = is_random && options.scope.stage == Stage::everything;
-  Evidence evidence{
-      .runs = 1,
-      .random_runs =
-          count(is_random || (scenario.script.empty() && scenario.file.find("faults") != nullptr)),
-      .all_fault_runs = count(has_all_faults),
-      .client_runs = count(has_clients && !scenario.verdict &&
-                           !bool_member(scenario.file, "expects_unavailability", false)),
-      .crash_planned_runs = count(plans_crashes),
-      .crash_runs = count(plans_crashes && crashes != 0),
-      .waived_runs = count(!run.checks->waived().empty()),
-      .excused_runs = count(!run.violation && !run.convergence_skip_reason.empty()),
-      .undecided_runs = count(!run.violation && run.checks->search_hit_limit()),
-      .unchecked_runs = count(skip_reason == SkipReason::search_limit),
-      .elections_won = run.event_counts.count(raft::BecameLeader::kName),
-      .skipped_steps = run.skipped_step_indexes.size(),
-      .operations = count_operations(run.world.history(), run.history_events_at_heal),
-      .warnings = run.checks->warnings()};
+  const bool is_excused = !run.violation && !run.convergence_skip_reason.empty();
+  // A few generated worlds destroy the majority at once, which says nothing about the system.
+  const bool expects_answers = !scenario.verdict && !(is_random && is_excused) &&
+                               !bool_member(scenario.file, "expects_unavailability", false);
+  Evidence evidence{.runs = 1,
+                    .random_runs = count(is_random || (scenario.script.empty() &&
+                                                       scenario.file.find("faults") != nullptr)),
+                    .all_fault_runs = count(has_all_faults),
+                    .client_runs = count(has_clients && expects_answers),
+                    .crash_planned_runs = count(plans_crashes),
+                    .crash_runs = count(plans_crashes && crashes != 0),
+                    .waived_runs = count(!run.checks->waived().empty()),
+                    .excused_runs = count(is_excused),
+                    .undecided_runs = count(!run.violation && run.checks->search_hit_limit()),
+                    .unchecked_runs = count(skip_reason == SkipReason::search_limit),
+                    .elections_won = run.event_counts.count(raft::BecameLeader::kName),
+                    .skipped_steps = run.skipped_step_indexes.size(),
+                    .operations = count_operations(run.world.history(), run.history_events_at_heal),
+                    .warnings = run.checks->warnings()};
   for (std::size_t at = 0; at < kFaultCounterCount; ++at) {
     if (run.fault_counts[at] != 0) {
       evidence.faults.emplace(fault_counter_name(at), run.fault_counts[at]);
     }
   }
+  if (has_clients) count_user_errors(run.world, evidence);
   if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
   if (const auto* states = declared_states(options.user_code)) {
     StateCounts reached = run.checks->reached();
@@ -206,16 +236,7 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   }
   warn_if_format_matters(run, evidence.warnings);
   warn_if_fault_is_impossible(run, evidence.warnings);
-  // A saved file is only expected to apply to the seed that it names.
-  if (scenario.file.find("seed") != nullptr && scenario.seed != options.seed) return evidence;
-  if (!unreached_deviation.empty()) {
-    evidence.warnings["missed"] = "the scenario no longer applies: " + unreached_deviation;
-  }
-  warn_if_steps_skipped(run, evidence.warnings);
-  if (const Value* reason = scenario.file.find("inconclusive");
-      reason != nullptr && !run.violation) {
-    evidence.warnings[kInconclusiveWarning] = printable(reason->text);
-  }
+  warn_if_file_is_stale(run, unreached_deviation, evidence.warnings);
   return evidence;
 }
 

@@ -20,9 +20,11 @@ struct OperationCounts {
   u64 sent_in_faults = 0;
   u64 answered_in_faults = 0;
   u64 null_replies = 0;  // for example, a read of an absent key, or a CAS that did not match
+  u64 user_errors = 0;   // replies with which a user's state machine rejected the command
   static constexpr std::string_view kName = "operations";
-  SNOWFLK_FIELDS(OperationCounts, answered, sent_in_faults, answered_in_faults, null_replies);
-  SNOWFLK_STATE(answered, sent_in_faults, answered_in_faults, null_replies);
+  SNOWFLK_FIELDS(OperationCounts, answered, sent_in_faults, answered_in_faults, null_replies,
+                 user_errors);
+  SNOWFLK_STATE(answered, sent_in_faults, answered_in_faults, null_replies, user_errors);
   friend bool operator==(const OperationCounts&, const OperationCounts&) = default;
 };
 

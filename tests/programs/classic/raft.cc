@@ -28,7 +28,6 @@ class Raft {
     const Json init = *receive(Clock::time_point::max());
     name_ = init["body"]["node_id"];
     nodes_ = init["body"]["node_ids"].get<std::vector<std::string>>();
-    random_.seed(std::random_device{}());
     recover();
     reply(init, {{"type", "init_ok"}});
     for (;;) {
@@ -269,7 +268,7 @@ class Raft {
   std::string mistake_;
   std::string name_;
   std::vector<std::string> nodes_;
-  std::minstd_rand random_;  // NOLINT(cert-msc32-c,cert-msc51-cpp): serve() seeds it.
+  std::minstd_rand random_{std::random_device{}()};
   std::string text_;
   std::deque<Json> inbox_;
   std::deque<Json> disk_replies_;

@@ -89,7 +89,7 @@ def misbehave(message):
     elif how == "broadcast":
         register.reply(message, type="error", code=10)
     elif how == "wrong_id":
-        register.send(message["dest"], message["src"], {"type": "read_ok", "in_reply_to": 1})
+        register.send(message["dest"], message["src"], {"type": "read_ok", "in_reply_to": 9})
     elif how == "disagree":
         register.send(message["dest"], "snowflk",
                       {"type": "agree", "name": "x", "value": time.time()})

@@ -14,7 +14,8 @@ namespace snowflk::testing {
 inline const std::string kSometimes = R"({"story": "Node 1 leads.", "nodes": 3,
   "script": [{"until": "leader", "as": "a"}], "expect": {"leader": 1}})";
 /// A scenario that passes for every seed.
-inline const std::string kAlways = R"({"story": "Somebody leads.", "nodes": 3,
+inline const std::string kAlways = R"({"format": 3,
+    "story": "Somebody leads.", "nodes": 3,
   "script": [{"until": "leader", "as": "a"}]})";
 
 /// `text` with all times replaced by 0.

@@ -299,7 +299,8 @@ TEST_CASE("merge and report of a campaign as a script sees them") {
       0);
   CHECK(contains(read_whole_file(scratch.path("r.html")), "<code>snowflk " + seed + "</code>"));
 
-  scratch.file("always.json", R"({"story": "Somebody leads.", "nodes": 3,
+  scratch.file("always.json", R"({"format": 3,
+    "story": "Somebody leads.", "nodes": 3,
     "script": [{"until": "leader", "as": "a"}]})");
   CHECK(snowflk::testing::snowflk(scratch,
                                   "sim campaign run always.json --count 40 --name p --shard 0/2")

@@ -18,13 +18,15 @@ std::string counts_of(const Ran& ran) {
 
 /// This disk says that writes are stored, and a power cut loses them.
 std::string lying_disk(const Scratch& scratch) {
-  return scratch.file("lies.json", R"({"story": "One node, whose disk lies.", "nodes": 1,
+  return scratch.file("lies.json", R"({"form": 1,
+    "story": "One node, whose disk lies.", "nodes": 1,
     "duration": "1s", "script": [{"ignore_syncs": 1}, {"run": "500ms"}]})");
 }
 
 /// No second leader is elected unless events are reordered.
 std::string calm(const Scratch& scratch) {
-  return scratch.file("calm.json", R"({"story": "Nothing is broken: one leader is enough.",
+  return scratch.file("calm.json", R"({"form": 1,
+    "story": "Nothing is broken: one leader is enough.",
     "duration": "4s", "expect": {"leaderships_max": 1}})");
 }
 
@@ -208,9 +210,9 @@ TEST_CASE("a run says so if its crash point or fork never came") {
     CAPTURE(detour);
     scratch.file("far.json", R"({"story": "Far.", "nodes": 3, "duration": "1s", )" + detour + "}");
     const Ran one = snowflk(scratch, "sim run far.json");
-    CHECK(one.exit == 0);
+    CHECK(one.exit == 8);
     CHECK(contains(one.out, "the run did not reach the situation under test: " + why));
-    CHECK(contains(lines_of(one.out).back(), "verdict=pass seed=1 missed=1 "));
+    CHECK(contains(lines_of(one.out).back(), "verdict=inconclusive seed=1 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --seeds 1..2").out, "seed=2 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --json").out, R"("missed":")" + why));
   };

@@ -38,7 +38,7 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
     count = enough;
     CHECK(assess(evidence) == Assessment{});
   };
-  check(evidence.operations["GET"].answered_in_faults, 100, 99, "only 99 of 1000 GET operations");
+  check(evidence.operations["GET"].answered_in_faults, 50, 49, "only 49 of 1000 GET operations");
   check(evidence.crash_runs, 10, 9, "a node crashed in only 9 of the 100 runs");
   check(evidence.elections_won, 101, 100, "100 runs elected only 100 leaders");
   check(evidence.unchecked_runs, 9, 10, "reached its limit in 10 of 100 runs");
@@ -47,6 +47,8 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
   check(evidence.operations["GET"].null_replies, 891, 892, "only 8 of 900 answered GET");
   evidence.operations["CAS"] = {900, 1000, 800};
   check(evidence.operations["CAS"].null_replies, 9, 8, "found a mismatch");
+  evidence.operations["PAY"] = {500, 500, 500};
+  check(evidence.operations["PAY"].user_errors, 499, 500, "all 500 PAY commands were rejected");
   evidence.states = {{"common", 1}, {"rare", 0}};
   check(evidence.all_fault_runs, 499, 500, "not tested: rare.");
   evidence.operations = {{"GET", {.answered = 1}}};
