@@ -57,7 +57,8 @@ class JsonMembers {
     return from.is_array() && std::ranges::all_of(from, append);
   }
 
-  static bool read_value(const nlohmann::json& from, sim::scenario::OperationCounts& counts) {
+  static bool read_value(nlohmann::json from, sim::scenario::OperationCounts& counts) {
+    if (from.is_object()) from.emplace("user_errors", 0U);  // Results of release 0.4 lack it.
     return JsonMembers{from}.read_fields(counts).ok();
   }
   template <class T>
