@@ -54,7 +54,7 @@ printf '1 :invoke :cas [1 2]\n1 :fail :cas [1 2] [:%s "no"]\n' precondition-fail
 sed s/precondition-failed/temporarily-unavailable/ mismatch.log >unavailable.log
 echo '0 :invoke :write' | cat good.log - >no_value.log
 
-printf '0 :invoke :write %s\n0 :info :write %s\n' {2..21}{,} |
+printf '0 :invoke :cas [1 %s]\n0 :info :cas [1 %s]\n' {2..21}{,} |
   awk '{ $1 = int((NR + 1) / 2) } 1' | cat good.log - >timeouts.log
 for _ in {1..5}; do tail -n 2 good.log; done >>timeouts.log
 cat same.log refused.log refused.log >ends_early.log
@@ -263,7 +263,7 @@ warns 8 'a node sets a timer of'           swarm --seeds 1 --node "$flawed RareT
 warns 8 'only 2 of 21 operations'          check thin.log
 warns 8 'no key is read after a write'     check only_writes.log
 warns 8 'no key is read after a write'     check concurrent.log
-warns 8 'only 1 of 21 SET operations'      check timeouts.log
+warns 8 'none of the 20 CAS operations'    check timeouts.log
 warns 8 'only 1 of 21 writes'              check keys.edn
 warns 8 'none of the last 38'              check ends_early.log
 never_warns                                check unread.log

@@ -22,7 +22,8 @@ TEST_CASE("the history, the trace and the chain of a random world are read again
     };
     const std::string world = "run world.json --quiet --seed " + std::to_string(seed);
     run(world + " --history history --trace trace --page run.html");
-    run("check history --steps 200000 --page history.html --export ndjson --to again");
+    // A harsh world may answer so little that its history alone is inconclusive.
+    run("check history --no-strict --steps 200000 --page history.html --export ndjson --to again");
     CHECK((read_whole_file(scratch.path("history")) == read_whole_file(scratch.path("again"))));
     run("replay trace");
     run(world + " --chain chain");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -56,13 +57,11 @@ void warn_about_early_end(const sim::History& history, std::vector<std::string>&
 
 void warn_about_failing_commands(const sim::History& history, std::vector<std::string>& warnings) {
   for (const auto& [kind, counts] : sim::scenario::count_operations(history, sim::kNoEvent)) {
-    // Jepsen records a CAS that does not match as failed, and most do not match.
-    const bool rarely_succeeds =
-        kind == "CAS" ? counts.answered == 0 : counts.answered * 10 < counts.sent_in_faults;
-    if (counts.sent_in_faults < kHistoryOperationsMin || !rarely_succeeds) continue;
+    const u64 common_count = std::max<u64>(kHistoryOperationsMin, history.operations().size() / 10);
+    if (counts.sent_in_faults < common_count || counts.answered != 0) continue;
     warnings.push_back(fmt::format(
-        "only {} of {} {} operations succeeded; record a history with fewer errors and timeouts",
-        counts.answered, counts.sent_in_faults, kind));
+        "none of the {} {} operations succeeded; record a history with fewer errors and timeouts",
+        counts.sent_in_faults, kind));
   }
 }
 
@@ -94,7 +93,9 @@ Assessment assess_history(const sim::History& history) {
   }
   Assessment result;
   if (history.operations().size() < kHistoryOperationsMin) return result;
-  if (answered_count * 10 < std::ssize(history.operations())) {
+  // Under harsh faults, a correct system refuses most operations too, so a share alone says little.
+  if (std::cmp_less(answered_count, kHistoryOperationsMin) &&
+      answered_count * 10 < std::ssize(history.operations())) {
     result.warnings.push_back(
         fmt::format("only {} of {} operations succeeded and could be checked; record a history "
                     "with fewer errors and timeouts",
