@@ -87,6 +87,7 @@ struct FaultOptions {
   bool shifting_partitions = false;
   u32 fault_after_request_ppm = 0;
   u32 partial_step_ppm = 0;
+  u32 crash_at_partition_ppm = 0;
   // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields() {
     return field_list(
@@ -240,7 +241,9 @@ struct FaultOptions {
         Field{
             "partial_step_ppm", &FaultOptions::partial_step_ppm,
             "For a user's node: the probability of a crash where its output is ahead of its disk "
-            "or of its other output. A crash between any other two calls is 32 times less likely"});
+            "or of its other output. A crash between any other two calls is 32 times less likely"},
+        Field{"crash_at_partition_ppm", &FaultOptions::crash_at_partition_ppm,
+              "The probability that the nodes on one side lose power as a partition begins"});
   }
 };
 

@@ -82,7 +82,13 @@ Duration Faults::schedule_next(FaultClass kind, Schedule& schedule) {
 
 std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
   if (stopped_) return std::nullopt;
-  if (argument >> 8 != 0) return draw_targeted(NodeId{static_cast<u32>(argument >> 8)}, leader);
+  if (const NodeId node{static_cast<u32>(argument >> 8)}; !node.nobody()) {
+    if (argument != crash_argument(node)) return draw_targeted(node, leader);
+    Fault crash;
+    crash.kind = FaultClass::machine_crash;
+    crash.node = node;
+    return crash;
+  }
   SNOWFLK_ASSERT(argument < kFaultClassCount);
   const FaultClass kind = static_cast<FaultClass>(argument);
   ClassStreams& streams = streams_by_class_[argument];

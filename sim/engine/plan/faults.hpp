@@ -65,6 +65,11 @@ class Faults {
     return u64{node.value} << 8 | static_cast<u64>(FaultClass::targeted);
   }
 
+  /// Encodes the event argument for a power cut of `node`.
+  static u64 crash_argument(NodeId node) {
+    return u64{node.value} << 8 | static_cast<u64>(FaultClass::machine_crash);
+  }
+
   /// How long a node stays down.
   Duration down_time(NodeId node);
   /// Randomly decides whether the node's next start uses a wrong member list.

@@ -13,6 +13,20 @@ const FaultEffect* find_effect(FaultClass kind,
   return nullptr;
 }
 
+/// A rack that loses power takes its switch with it. Its nodes then restart together, while those
+/// on `side` still rely on what they were promised.
+void maybe_crash_other_side(World& world, u32 side) {
+  const u32 ppm = world.faults().options().crash_at_partition_ppm;
+  if (ppm == 0 || !chance_ppm(world.faults().target_stream(FaultClass::partition), ppm)) return;
+  for (const NodeId node : world.nodes()) {
+    if ((side & node_mask_of(node)) != 0) continue;
+    world.schedule().push_immediate(ScheduledEvent{.at = world.now(),
+                                                   .cause = world.current(),
+                                                   .argument = Faults::crash_argument(node),
+                                                   .kind = EventKind::fault});
+  }
+}
+
 bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   const System& system = world.system();
   auto fault = world.faults().draw(scheduled_event.argument, system.faults->fault_target(world),
@@ -30,6 +44,7 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
   if (!system.faults->fault_effect(fault->kind)->begin(world, *fault, record)) return false;
   world.faults().count(fault->kind);
   record.targeted = fault->is_targeted;
+  if (fault->kind == FaultClass::partition) maybe_crash_other_side(world, fault->side);
   world.clients().begin_burst(world.schedule());
   return true;
 }

@@ -5,6 +5,29 @@
 #include "sim/systems/user/user_worlds.hpp"
 
 namespace snowflk::sim::swarm {
+namespace {
+
+/// Nodes restart while the leases that they have granted still run. Each node keeps a reader and a
+/// writer, which give up quickly.
+void use_rack_failures(Prng& prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.network = {.delay_mean = milliseconds(1)};
+  options.disk.sync_mean = milliseconds(1);
+  FaultOptions& faults = options.faults;
+  faults.cut_mean = milliseconds(200);
+  faults.down_mean = milliseconds(3);
+  faults.crash_at_partition_ppm = kMillion;
+  enable_one_of({FaultClass::partition}, milliseconds(400), prng, options);
+  options.chaos = seconds(3);
+  WorkloadOptions& workload = options.workload;
+  workload.keys = 1;
+  workload.readers = options.nodes;
+  workload.pinned_client_ppm = kMillion;
+  workload.timeout = milliseconds(30);
+  spread_operations(2 * options.nodes, 400, options);
+}
+
+}  // namespace
 
 WorldOptions adapt_world_to_store(WorldOptions options, const AnyProtocol& store,
                                   Ratio profile_share) {
@@ -37,6 +60,7 @@ void apply_store_profile(u32 number, WorldOptions& options) {
   if (fault_model_of(options).loss && prng.chance({1, 3})) return use_sparse_load(prng, options);
   clear_profile(options);
   if (prng.chance({1, 3})) return use_unstable_elections(prng, options);
+  if (prng.chance({1, 6})) return use_rack_failures(prng, options);
   options.nodes = prng.chance({1, 3}) ? static_cast<u32>(4 + prng.below(2)) : 3;
   FaultOptions& faults = options.faults;
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.

@@ -87,7 +87,7 @@ void limit_faults(Stage stage, FaultOptions& faults) {
     if (first_stage_of(fault_spec.kind) > stage) faults.*fault_spec.every = Duration{0};
   }
   faults.permanent_faults_max = faults.fault_after_request_ppm = 0;
-  if (stage < Stage::crashes) faults.partial_step_ppm = 0;
+  if (stage < Stage::crashes) faults.partial_step_ppm = faults.crash_at_partition_ppm = 0;
   // Always enable the stage's main fault: power failures or partitions.
   Duration& every = stage == Stage::crashes ? faults.machine_crash_every : faults.partition_every;
   if (every == Duration{0}) every = seconds(2);

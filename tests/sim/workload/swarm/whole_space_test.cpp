@@ -35,6 +35,7 @@ TEST_CASE("every option of a world has different values in different worlds") {
     add("shifting_partitions", faults.shifting_partitions);
     add("fault_after_request_ppm", faults.fault_after_request_ppm);
     add("partial_step_ppm", faults.partial_step_ppm);
+    add("crash_at_partition_ppm", faults.crash_at_partition_ppm);
     add("distinct_values", world.workload.distinct_values);
     add("odd_text_ppm", world.workload.odd_text_ppm);
     add("write_ppm", world.workload.write_ppm);
