@@ -7,7 +7,7 @@ namespace {
 
 constexpr u64 kRunsPerRound = 128;
 /// So many runs at the start are checked for global state, so that a short hunt finds it too.
-constexpr u64 kEarlyGlobalStateChecks = 4;
+constexpr u64 kEarlyGlobalStateChecks = 8;
 /// While corpus entries remain, one run in so many is a new world.
 constexpr u64 kRunsPerNewWorld = 4;
 
