@@ -108,6 +108,8 @@ std::optional<MatchingCandidate> first_reproducing_candidate(
   const scenario::RunSettings settings{.searches_history = target.rule == kFoundOnlyBySearchRule};
   const auto work = [&](u64 index) {
     const RecordedRun recording = make_candidate(index);
+    // A pass may propose an option that this kind of node does not support.
+    if (invalid(recording.options)) return pack(AttemptResult{});
     return encode(run_checked(runner_for(recording), context, settings));
   };
   const auto on_result = [&](const SeedResult& result) {
