@@ -69,6 +69,24 @@ std::optional<machine::SessionTag> tag_of(const History& history, const Operatio
   return machine::SessionTag{static_cast<u64>(*session), static_cast<u64>(*sequence)};
 }
 
+std::optional<std::pair<OperationId, OperationId>> sessions_with_same_id(const History& history) {
+  std::map<std::string_view, OperationId> opener_by_reply;
+  for (u32 at = 0; at < history.operations().size(); ++at) {
+    const Operation& operation = history.operations()[at];
+    const auto has_word = [&](u32 index, std::string_view word) {
+      return index < operation.word_count &&
+             kv::equals_ignore_case(as_bytes(history.word(operation, index)), word);
+    };
+    if (operation.outcome != Outcome::ok || !has_word(0, "snowflk.session") ||
+        !has_word(1, "open") || !history.reply(operation).starts_with(':')) {
+      continue;
+    }
+    const auto [first, is_new] = opener_by_reply.emplace(history.reply(operation), OperationId{at});
+    if (!is_new) return std::pair{first->second, OperationId{at}};
+  }
+  return std::nullopt;
+}
+
 std::span<const std::string_view> without_session_prefix(std::span<const std::string_view> words) {
   const bool is_call = words.size() > kSessionPrefixWords &&
                        kv::equals_ignore_case(as_bytes(words[0]), "snowflk.call") &&

@@ -16,6 +16,9 @@ namespace snowflk::sim {
 /// Returns the session id and sequence number, or nullopt if `operation` is not a SNOWFLK.CALL.
 std::optional<machine::SessionTag> tag_of(const History& history, const Operation& operation);
 
+/// Returns two operations that have opened a session with the same id, if there are any.
+std::optional<std::pair<OperationId, OperationId>> sessions_with_same_id(const History& history);
+
 /// Strips the SNOWFLK.CALL prefix from a command, if it has one.
 std::span<const std::string_view> without_session_prefix(std::span<const std::string_view> words);
 

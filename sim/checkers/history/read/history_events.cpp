@@ -27,10 +27,11 @@ bool touches_no_key(std::string_view name) {
 
 bool is_plain_read(const ParsedEvent& event) { return event.f == "read" || event.f == "get"; }
 
-/// Maelstrom's errors for a cas that was executed, and found another value or none.
-bool reports_cas_mismatch(const ParsedEvent& event) {
-  return event.f == "cas" && event.type == EventType::fail &&
-         (event.error == "precondition-failed" || event.error == "key-does-not-exist");
+/// Maelstrom's errors for an operation that was executed, and found another value or none.
+bool error_means_nil(const ParsedEvent& event) {
+  if (event.type != EventType::fail) return false;
+  if (event.error == "precondition-failed") return event.f == "cas";
+  return event.error == "key-does-not-exist" && (event.f == "cas" || is_plain_read(event));
 }
 
 bool is_plain_write(const ParsedEvent& event) {
@@ -322,7 +323,7 @@ ParseStatus add_jepsen_event(const ParsedEvent& event, HistoryEvents& events) {
       parse_status = check_completion(*call, event, events.diagnostics());
     }
     if (!parse_status) return parse_status;
-    if (!reports_cas_mismatch(event)) return events.finish(event, to_redis_reply(event));
+    if (!error_means_nil(event)) return events.finish(event, to_redis_reply(event));
     ParsedEvent answer = event;
     answer.type = EventType::ok;
     return events.finish(answer, reply::kNil);
