@@ -29,6 +29,7 @@ for message in map(json.loads, sys.stdin):
 END
 
 sed 's/if self.restarted else 0/if False else 0/' primary_backup.py >forgets_lease.py
+sed 's/+ 1, request.id]/+ 1, self.id]/' quorum_register.py >shares_tags.py
 forgets_later='self.count += 1; self.count == 1000 and self.stored.clear()'
 swarm() { exits "$1" snowflk sim swarm --seeds "1..$2" --quiet --failures none "${@:3}"; }
 raft() { echo "python3 raft_variants.py $1 '${2:-{\}}'"; }
@@ -67,6 +68,7 @@ finds_late_store append_entries committed_is_stored
 LATE=proposal swarm 0 60 --node "$(raft SendsFirst)"
 
 exits 5 snowflk sim hunt --runs 1000 --failures none --node 'python3 forgets_lease.py'
+exits 5 snowflk sim hunt --runs 1000 --failures none --node 'python3 shares_tags.py'
 MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --node 'python3 raft.py'
 MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --maelstrom classic_raft
 swarm 0 20 --node 'python3 raft.py'

@@ -7,24 +7,45 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-/// Nodes restart while the leases that they have granted still run. Each node keeps a reader and a
-/// writer, which give up quickly.
-void use_rack_failures(Prng& prng, WorldOptions& options) {
+/// A node sleeps through the end of its lease, or those that granted it restart while it runs. Each
+/// node keeps a reader and a writer.
+void use_lease_faults(Prng& prng, WorldOptions& options) {
   options.nodes = 3;
   options.network = {.delay_mean = milliseconds(1)};
   options.disk.sync_mean = milliseconds(1);
   FaultOptions& faults = options.faults;
   faults.cut_mean = milliseconds(200);
+  faults.pause_mean = milliseconds(500);
   faults.down_mean = milliseconds(3);
   faults.crash_at_partition_ppm = kMillion;
-  enable_one_of({FaultClass::partition}, milliseconds(400), prng, options);
+  const bool pauses = prng.chance({1, 3});
+  enable_one_of({pauses ? FaultClass::pause : FaultClass::partition},
+                milliseconds(pauses ? 800 : 400), prng, options);
   options.chaos = seconds(3);
   WorkloadOptions& workload = options.workload;
   workload.keys = 1;
   workload.readers = options.nodes;
   workload.pinned_client_ppm = kMillion;
-  workload.timeout = milliseconds(30);
+  workload.timeout = milliseconds(pauses ? 400 : 30);  // A read must wait for the end of a pause.
   spread_operations(2 * options.nodes, 400, options);
+}
+
+/// Each node has several requests in progress, and restarts before the replies to them arrive. With
+/// a few keys, a wrong value is read before it is overwritten.
+void use_saturation(Prng& prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.network = {.reorder_ppm = kMillion, .tail_ppm = 300'000, .delay_mean = milliseconds(1)};
+  options.disk.sync_mean = log_uniform(prng, microseconds(500), milliseconds(4));
+  options.faults.down_mean = milliseconds(1);
+  enable_one_of({FaultClass::machine_crash}, milliseconds(70), prng, options);
+  options.chaos = seconds(1);
+  WorkloadOptions& workload = options.workload;
+  workload.clients = 8;
+  workload.readers = 0;
+  workload.keys = 4;
+  workload.operations = 200;
+  workload.think_mean = milliseconds(5);
+  workload.timeout = milliseconds(200);
 }
 
 }  // namespace
@@ -60,7 +81,8 @@ void apply_store_profile(u32 number, WorldOptions& options) {
   if (fault_model_of(options).loss && prng.chance({1, 3})) return use_sparse_load(prng, options);
   clear_profile(options);
   if (prng.chance({1, 3})) return use_unstable_elections(prng, options);
-  if (prng.chance({1, 6})) return use_rack_failures(prng, options);
+  if (prng.chance({1, 4})) return use_lease_faults(prng, options);
+  if (prng.chance({1, 4})) return use_saturation(prng, options);
   options.nodes = prng.chance({1, 3}) ? static_cast<u32>(4 + prng.below(2)) : 3;
   FaultOptions& faults = options.faults;
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
