@@ -22,6 +22,8 @@ scenario unanswered "$workload"', "duration": "50ms", "heal": false'
 scenario all_down '"format": 3, "heal": false, "script": [{"power_cut": "all"}],
   "expect": {"value": {"x": 1}}'
 scenario brief '"format": 3, "swarm": true, "duration": "2s"'
+scenario no_time '"format": 3, "script": [{"isolate": 1}, {"propose": ["GET", "x"], "to": 1},
+  {"heal": "all"}]'
 scenario fails '"script": [{"until": "leader", "within": "1ms"}]'
 scenario missed '"duration": "1s", "forks": [{"event": 1000000, "seed": 1}]'
 scenario stale '"format": 3, "recorded": true, "manual": ["messages"], "heal": false,
@@ -52,6 +54,8 @@ for _ in {1..12}; do cat good.log; done >same.log
 printf '1 :invoke :cas [1 2]\n1 :fail :cas [1 2] [:%s "no"]\n' precondition-failed |
   cat good.log - >mismatch.log
 sed s/precondition-failed/temporarily-unavailable/ mismatch.log >unavailable.log
+printf '1 :invoke :read nil\n1 :fail :read nil [:key-does-not-exist "no"]\n' |
+  cat good.log - >absent.log
 echo '0 :invoke :write' | cat good.log - >no_value.log
 
 printf '0 :invoke :cas [1 %s]\n0 :info :cas [1 %s]\n' {2..21}{,} |
@@ -269,6 +273,8 @@ warns 8 'none of the last 38'              check ends_early.log
 never_warns                                check unread.log
 never_warns                                check unavailable.log
 prints 5 'not linearizable'                check mismatch.log
+prints 5 'not linearizable'                check absent.log
+warns 8 'no time passes'                   run no_time.json
 prints 3 'no member is running'            run all_down.json
 warns 8 'write unique values'              check same.log
 warns 8 'without ever calling write'  run restart.json --seeds 1 --twice 0 --node "$flawed Global"

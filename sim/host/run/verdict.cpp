@@ -38,7 +38,9 @@ void assess_reply_rates(const Evidence& evidence, std::vector<std::string>& warn
     const bool is_rarely_answered =
         evidence.runs >= kMinRunsForRatios && counts.answered_in_faults * 2 < evidence.runs &&
         is_small_share(counts.answered_in_faults, counts.sent_in_faults);
-    const bool is_common_operation = !is_small_share(counts.sent_in_faults, all.sent_in_faults);
+    // A client repeats its attempts to open a session, which inflates their number.
+    const bool is_common_operation =
+        kind != "SNOWFLK.SESSION" && !is_small_share(counts.sent_in_faults, all.sent_in_faults);
     if (counts.sent_in_faults >= kMinOperationsForRatios && is_common_operation &&
         (is_rarely_answered || counts.answered_in_faults == 0)) {
       add(kind + " operations", counts);

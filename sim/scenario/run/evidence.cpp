@@ -107,6 +107,29 @@ void warn_if_format_matters(const RunState& run, Warnings& warnings) {
       kScenarioFormat);
 }
 
+/// Finds a partition or a pause that the script ends before any event can happen.
+void warn_if_fault_takes_no_time(const Scenario& scenario, Warnings& warnings) {
+  using enum Verb;
+  if (scenario.quiesces_after_steps() || scenario.lenient) return;
+  const Step* fault = nullptr;
+  for (const Step& step : scenario.script) {
+    if (step.after != Duration{0}) fault = nullptr;
+    if (step.verb == propose || step.verb == expect || step.verb == none) continue;
+    const bool ends_fault =
+        fault != nullptr &&
+        (fault->verb == pause ? step.verb == resume && step.nodes == fault->nodes
+                              : step.verb == heal && step.all_nodes);
+    if (ends_fault) {
+      warnings["instant_fault"] = fmt::format(
+          "no time passes between the {} in line {} and its end in line {}, so it has no effect; "
+          "add a \"run\" or \"until\" step",
+          name_of(fault->verb), fault->line, step.line);
+    }
+    constexpr std::array kLastingFaults{isolate, cut, split, bridge, ring, jam, pause};
+    fault = std::ranges::count(kLastingFaults, step.verb) != 0 ? &step : nullptr;
+  }
+}
+
 /// Finds a fault that the file enables, but that its other options rule out. A saved world, which
 /// has a seed, may list such faults.
 void warn_if_fault_is_impossible(const RunState& run, Warnings& warnings) {
@@ -236,6 +259,7 @@ Evidence evidence_of(RunState& run, const std::string& unreached_deviation) {
   }
   warn_if_format_matters(run, evidence.warnings);
   warn_if_fault_is_impossible(run, evidence.warnings);
+  warn_if_fault_takes_no_time(scenario, evidence.warnings);
   warn_if_file_is_stale(run, unreached_deviation, evidence.warnings);
   return evidence;
 }
