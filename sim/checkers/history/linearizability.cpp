@@ -111,11 +111,11 @@ LinearVerdict check_linearizable(const History& history, const LinearLimits& lim
   verdict.partitions = problem.partition_count();
   verdict.unwatched_transaction = problem.unwatched_transaction;
   verdict.has_expiry = !problem.expiry_words.empty();
-  if (const auto opened = sessions_with_same_id(history)) {
+  if (const auto misuse = find_session_misuse(history)) {
     verdict.linearizability = Linearizability::not_linearizable;
-    verdict.operations = {opened->first, opened->second};
-    verdict.sentence = describe(history, opened->second) +
-                       " gets the id of another session: " + describe(history, opened->first);
+    verdict.operations = {misuse->earlier, misuse->later};
+    verdict.sentence = describe(history, misuse->later) + " " + std::string{misuse->what} + ": " +
+                       describe(history, misuse->earlier);
     return verdict;
   }
   if (merged && merged->conflicting_attempts) {

@@ -11,6 +11,17 @@ namespace {
 
 constexpr u32 kSessionPrefixWords = 3;  // prefix length: SNOWFLK.CALL, session id, sequence number
 
+bool is_read_command(std::string_view name) {
+  const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
+  return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
+}
+
+bool is_session_command(const History& history, const Operation& operation, std::string_view verb) {
+  return operation.word_count >= 2 &&
+         kv::equals_ignore_case(as_bytes(history.word(operation, 0)), "snowflk.session") &&
+         kv::equals_ignore_case(as_bytes(history.word(operation, 1)), verb);
+}
+
 /// The outcome of a call, as far as this one attempt shows.
 Outcome attempt_outcome(const History& history, const Operation& attempt) {
   if (attempt.outcome != Outcome::ok) {
@@ -18,7 +29,7 @@ Outcome attempt_outcome(const History& history, const Operation& attempt) {
   }
   const std::string_view reply = history.reply(attempt);
   const auto is_error = [&](std::string_view error) {
-    return reply == "-" + std::string{error} + "\r\n";
+    return reply.starts_with("-" + std::string{error.substr(0, error.find(' '))});  // by its code
   };
   return is_error(machine::kNoSessionText) || is_error(machine::kOutdatedCallText) ? Outcome::failed
                                                                                    : Outcome::ok;
@@ -69,20 +80,37 @@ std::optional<machine::SessionTag> tag_of(const History& history, const Operatio
   return machine::SessionTag{static_cast<u64>(*session), static_cast<u64>(*sequence)};
 }
 
-std::optional<std::pair<OperationId, OperationId>> sessions_with_same_id(const History& history) {
-  std::map<std::string_view, OperationId> opener_by_reply;
+std::optional<SessionMisuse> find_session_misuse(const History& history) {
+  struct Lifetime {
+    OperationId opened;
+    std::optional<OperationId> closed{};
+  };
+  std::map<i64, Lifetime> sessions;
   for (u32 at = 0; at < history.operations().size(); ++at) {
-    const Operation& operation = history.operations()[at];
-    const auto has_word = [&](u32 index, std::string_view word) {
-      return index < operation.word_count &&
-             kv::equals_ignore_case(as_bytes(history.word(operation, index)), word);
+    const OperationId id{at};
+    const Operation& operation = history.operation(id);
+    if (operation.reply_size == 0 || attempt_outcome(history, operation) != Outcome::ok) continue;
+    const auto follows = [&](OperationId earlier) {
+      return history.operation(earlier).returned_event < operation.invoked_event;
     };
-    if (operation.outcome != Outcome::ok || !has_word(0, "snowflk.session") ||
-        !has_word(1, "open") || !history.reply(operation).starts_with(':')) {
-      continue;
+    const std::string_view reply = history.reply(operation);
+    if (is_session_command(history, operation, "open") && reply.starts_with(':')) {
+      const auto number = wire::parse_integer(reply.substr(1, reply.find('\r') - 1));
+      const auto [session, is_new] = sessions.try_emplace(number.value_or(0), id);
+      if (!is_new) return SessionMisuse{session->second.opened, id, "gets a session id again"};
+    } else if (is_session_command(history, operation, "close") && operation.word_count == 3) {
+      const auto session =
+          sessions.find(wire::parse_integer(history.word(operation, 2)).value_or(0));
+      if (session == sessions.end() || session->second.closed || reply.starts_with('-')) continue;
+      if (follows(session->second.opened)) session->second.closed = id;
+    } else if (const auto tag = tag_of(history, operation); tag && !reply.starts_with('-')) {
+      const auto session = sessions.find(static_cast<i64>(tag->session));
+      if (session == sessions.end() || !session->second.closed) continue;
+      if (follows(*session->second.closed) &&
+          !is_read_command(history.word(operation, kSessionPrefixWords))) {
+        return SessionMisuse{*session->second.closed, id, "writes in a closed session"};
+      }
     }
-    const auto [first, is_new] = opener_by_reply.emplace(history.reply(operation), OperationId{at});
-    if (!is_new) return std::pair{first->second, OperationId{at}};
   }
   return std::nullopt;
 }
@@ -95,10 +123,7 @@ std::span<const std::string_view> without_session_prefix(std::span<const std::st
 }
 
 std::optional<MergedCalls> merge_calls(const History& history) {
-  return merge_calls(history, [](std::string_view name) {
-    const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
-    return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
-  });
+  return merge_calls(history, is_read_command);
 }
 
 std::optional<MergedCalls> merge_calls(const History& history,

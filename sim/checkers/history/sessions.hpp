@@ -16,8 +16,13 @@ namespace snowflk::sim {
 /// Returns the session id and sequence number, or nullopt if `operation` is not a SNOWFLK.CALL.
 std::optional<machine::SessionTag> tag_of(const History& history, const Operation& operation);
 
-/// Returns two operations that have opened a session with the same id, if there are any.
-std::optional<std::pair<OperationId, OperationId>> sessions_with_same_id(const History& history);
+struct SessionMisuse {
+  OperationId earlier;
+  OperationId later;
+  std::string_view what;  // what `later` does wrong
+};
+/// Finds a session id that is given twice, or a write that succeeds after its session was closed.
+std::optional<SessionMisuse> find_session_misuse(const History& history);
 
 /// Strips the SNOWFLK.CALL prefix from a command, if it has one.
 std::span<const std::string_view> without_session_prefix(std::span<const std::string_view> words);

@@ -52,7 +52,10 @@ TEST_CASE("sim check checks calls in sessions, and skips the commands of operato
   CHECK(check(call("1") + call("1") + done("GET", R"("x")", R"("2")")).exit == 5);
   CHECK(contains(check(call("1") + call("2")).out, "retries a call that got a different reply"));
   CHECK(contains(check(done("SNOWFLK.SESSION", R"("OPEN")", "7") + call("1")).out,
-                 "gets the id of another session"));
+                 "gets a session id again"));
+  const std::string close = done("SNOWFLK.SESSION", R"("CLOSE", 7)", R"({"status": "OK"})");
+  CHECK(contains(check(close + call("1")).out, "writes in a closed session"));
+  CHECK(check(call("1") + close + call(R"({"error": "NOSESSION it is gone"})")).exit == 0);
   CHECK(check(call("6"), "--initial 5").exit == 0);
   CHECK(check(done("GET", R"("x")", R"("")"), "--initial ''").exit == 0);
   CHECK(contains(check(done("SNOWFLK.CALL", R"(7, 1, "LPOP", "x")", "1")).err, "'LPOP'"));
