@@ -175,7 +175,8 @@ TEST_CASE("invalid options and files are usage errors with a message") {
     CHECK(result.verdict == "mistake");
     return (std::ostringstream{} << result).str();
   };
-  CHECK_THAT(mistake(simulate<SoundDepot>({.seeds = {2, 1}})), Contains("smaller seed first"));
+  CHECK_THAT(mistake(simulate<SoundDepot>({.seeds = {2, 1}})), Contains("the first and the last"));
+  CHECK_THAT(mistake(simulate<SoundDepot>({.seeds = {100}})), Contains("the first and the last"));
   CHECK_THAT(mistake(simulate<SoundDepot>({.jobs = 0})), Contains("jobs"));
   CHECK_THAT(mistake(simulate<SoundDepot>({.endless_after = {}})), Contains("endless_after"));
   CHECK_THAT(mistake(simulate<SoundDepot>({.scenario = R"({"stor": ""})"})), Contains("story"));

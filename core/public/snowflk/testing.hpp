@@ -50,10 +50,10 @@ namespace snowflk {
 struct SimOptions {
   struct Seeds {
     std::uint64_t first = 1;
-    std::uint64_t last = 100;  // inclusive
+    std::uint64_t last = 0;  // inclusive; always give it, so that {100} does not mean one seed
   };
   /// simulate() runs one world per seed and stops at the first failure.
-  Seeds seeds = {};
+  Seeds seeds = {.first = 1, .last = 100};
   /// The scenario JSON to run with each seed. If empty, the random worlds of `sim swarm`.
   std::string scenario = {};
   /// Where to save a failure's scenario and HTML report. If empty, nothing is saved.
