@@ -53,8 +53,8 @@ void apply_maelstrom_profile(u32 number, WorldOptions& options) {
   options.workload.readers = 0;
   options.workload.pinned_client_ppm = 0;
   options.workload.timeout = log_uniform(prng, milliseconds(100), milliseconds(400));
-  constexpr std::array kProfiles{use_long_faults,        use_long_faults, use_unstable_elections,
-                                 use_unstable_elections, use_contention,  use_sparse_load,
+  constexpr std::array kProfiles{use_long_faults,        use_busy_failovers, use_unstable_elections,
+                                 use_unstable_elections, use_contention,     use_sparse_load,
                                  use_sparse_load};
   kProfiles.at(prng.below(kProfiles.size()))(prng, options);
   // Without restarts, a crash leaves three nodes no majority under any further fault.

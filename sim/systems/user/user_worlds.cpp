@@ -84,6 +84,23 @@ void use_sparse_load(Prng& prng, WorldOptions& options) {
   }
 }
 
+void use_busy_failovers(Prng& prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.network = {.reorder_ppm = kMillion,
+                     .delay_mean = log_uniform(prng, milliseconds(5), milliseconds(20))};
+  options.disk.sync_mean = std::min(options.disk.sync_mean, milliseconds(2));
+  const Duration round = log_uniform(prng, milliseconds(300), milliseconds(600));
+  enable_one_of({FaultClass::partition}, round, prng, options);
+  options.faults.shifting_partitions = true;
+  options.chaos = round * 5;
+  WorkloadOptions& workload = options.workload;
+  workload.keys = 1;
+  workload.readers = 0;
+  workload.pinned_client_ppm = kMillion;
+  workload.timeout = milliseconds(60);
+  spread_operations(8, 400, options);
+}
+
 void use_heavy_load(Prng& prng, WorldOptions& options) {
   using enum FaultClass;
   clear_profile(options);

@@ -31,6 +31,10 @@ void use_unstable_elections(Prng& prng, WorldOptions& options);
 /// makes with the entries of its predecessors (Figure 8 of the Raft paper).
 void use_sparse_load(Prng& prng, WorldOptions& options);
 
+/// The majority shifts under steady load, so that a new leader gets requests before it has heard
+/// from its followers, one of which lags. Call clear_profile() first.
+void use_busy_failovers(Prng& prng, WorldOptions& options);
+
 /// Replaces the faults, network and load by thousands of writes, which reach the thresholds of
 /// snapshots, and leave a node that was away with a backlog of many batches.
 void use_heavy_load(Prng& prng, WorldOptions& options);

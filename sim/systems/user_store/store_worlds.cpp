@@ -83,6 +83,7 @@ void apply_store_profile(u32 number, WorldOptions& options) {
   if (prng.chance({1, 3})) return use_unstable_elections(prng, options);
   if (prng.chance({1, 4})) return use_lease_faults(prng, options);
   if (prng.chance({1, 4})) return use_saturation(prng, options);
+  if (prng.chance({1, 5})) return use_busy_failovers(prng, options);
   options.nodes = prng.chance({1, 3}) ? static_cast<u32>(4 + prng.below(2)) : 3;
   FaultOptions& faults = options.faults;
   // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
