@@ -7,7 +7,7 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-/// A node sleeps through the end of its lease, or those that granted it restart while it runs. Each
+/// A node sleeps through the end of its lease, those that granted it restart, or clocks jump. Each
 /// node keeps a reader and a writer.
 void use_lease_faults(Prng& prng, WorldOptions& options) {
   options.nodes = 3;
@@ -21,6 +21,7 @@ void use_lease_faults(Prng& prng, WorldOptions& options) {
   const bool pauses = prng.chance({1, 3});
   enable_one_of({pauses ? FaultClass::pause : FaultClass::partition},
                 milliseconds(pauses ? 800 : 400), prng, options);
+  enable_one_of({FaultClass::clock_jump}, milliseconds(400), prng, options);
   options.chaos = seconds(3);
   WorkloadOptions& workload = options.workload;
   workload.keys = 1;
