@@ -81,35 +81,32 @@ std::optional<machine::SessionTag> tag_of(const History& history, const Operatio
 }
 
 std::optional<SessionMisuse> find_session_misuse(const History& history) {
-  struct Lifetime {
-    OperationId opened;
-    std::optional<OperationId> closed{};
-  };
-  std::map<i64, Lifetime> sessions;
+  using BySession = std::map<i64, OperationId>;
+  BySession opened;
+  BySession closed;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     const OperationId id{at};
     const Operation& operation = history.operation(id);
-    if (operation.reply_size == 0 || attempt_outcome(history, operation) != Outcome::ok) continue;
-    const auto follows = [&](OperationId earlier) {
-      return history.operation(earlier).returned_event < operation.invoked_event;
-    };
+    if (operation.outcome != Outcome::ok || operation.reply_size == 0) continue;
     const std::string_view reply = history.reply(operation);
+    if (reply.starts_with('-')) continue;
+    const auto follows = [&](const BySession& earlier, i64 session) {
+      return earlier.contains(session) &&
+             history.operation(earlier.at(session)).returned_event < operation.invoked_event;
+    };
     if (is_session_command(history, operation, "open") && reply.starts_with(':')) {
-      const auto number = wire::parse_integer(reply.substr(1, reply.find('\r') - 1));
-      const auto [session, is_new] = sessions.try_emplace(number.value_or(0), id);
-      if (!is_new) return SessionMisuse{session->second.opened, id, "gets a session id again"};
-    } else if (is_session_command(history, operation, "close") && operation.word_count == 3) {
-      const auto session =
-          sessions.find(wire::parse_integer(history.word(operation, 2)).value_or(0));
-      if (session == sessions.end() || session->second.closed || reply.starts_with('-')) continue;
-      if (follows(session->second.opened)) session->second.closed = id;
-    } else if (const auto tag = tag_of(history, operation); tag && !reply.starts_with('-')) {
-      const auto session = sessions.find(static_cast<i64>(tag->session));
-      if (session == sessions.end() || !session->second.closed) continue;
-      if (follows(*session->second.closed) &&
-          !is_read_command(history.word(operation, kSessionPrefixWords))) {
-        return SessionMisuse{*session->second.closed, id, "writes in a closed session"};
-      }
+      const auto session = wire::parse_integer(reply.substr(1, reply.find('\r') - 1));
+      const auto [first, is_new] = opened.emplace(session.value_or(0), id);
+      if (!is_new) return SessionMisuse{first->second, id, "gets a session id again"};
+    }
+    if (is_session_command(history, operation, "close") && operation.word_count == 3) {
+      const i64 session = wire::parse_integer(history.word(operation, 2)).value_or(0);
+      if (follows(opened, session)) closed.emplace(session, id);
+    }
+    const auto tag = tag_of(history, operation);
+    if (!tag || is_read_command(history.word(operation, kSessionPrefixWords))) continue;
+    if (const auto session = static_cast<i64>(tag->session); follows(closed, session)) {
+      return SessionMisuse{closed.at(session), id, "writes in a closed session"};
     }
   }
   return std::nullopt;

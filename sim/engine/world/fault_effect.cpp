@@ -13,6 +13,8 @@ const FaultEffect* find_effect(FaultClass kind,
   return nullptr;
 }
 
+namespace {
+
 /// A rack that loses power takes its switch with it. Its nodes then restart together, while those
 /// on `side` still rely on what they were promised.
 void maybe_crash_other_side(World& world, u32 side) {
@@ -26,6 +28,8 @@ void maybe_crash_other_side(World& world, u32 side) {
                                                    .kind = EventKind::fault});
   }
 }
+
+}  // namespace
 
 bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   const System& system = world.system();

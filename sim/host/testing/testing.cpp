@@ -28,8 +28,9 @@ std::optional<std::string> validate_test_call(const TestCall& call) {
   if (real::running_nodes() != 0) {
     return "a snowflk::Node is running in this process: stop it before simulating";
   }
-  if (options.seeds.first > options.seeds.last)
+  if (options.seeds.first > options.seeds.last) {
     return "seeds: write the first and the last, as in {1, 100}";
+  }
   if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed must be below 2^63";
   if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
   const auto ms = options.endless_after.count();
