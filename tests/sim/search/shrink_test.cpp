@@ -52,6 +52,18 @@ ShrinkResult shrink(const Failed& failed, const ShrinkOptions& options = {}, u32
   return shrink(failed.recording, failed.failure, options, effort);
 }
 
+TEST_CASE("a candidate with invalid options is skipped, also in the shrinker's own process") {
+  const Failed failed;
+  SearchContext context;
+  context.uses_external_program = true;
+  const auto make_candidate = [&](u64 index) {
+    RecordedRun candidate = failed.recording;
+    if (index == 0) candidate.options.workload.keys = 0;
+    return candidate;
+  };
+  CHECK(first_reproducing_candidate(failed.failure, 2, make_candidate, context).value().index == 1);
+}
+
 TEST_CASE("a recording of a failed run fails in the same way, without any draws") {
   const Failed failed;
   CHECK(failed.recording.scenario.recorded);
