@@ -88,6 +88,7 @@ struct FaultOptions {
   u32 fault_after_request_ppm = 0;
   u32 partial_step_ppm = 0;
   u32 crash_at_partition_ppm = 0;
+  bool drifts_at_partition = false;
   // NOLINTNEXTLINE(readability-function-size): one entry per option.
   static constexpr auto fields() {
     return field_list(
@@ -243,7 +244,10 @@ struct FaultOptions {
             "For a user's node: the probability of a crash where its output is ahead of its disk "
             "or of its other output. A crash between any other two calls is 32 times less likely"},
         Field{"crash_at_partition_ppm", &FaultOptions::crash_at_partition_ppm,
-              "The probability that the nodes on one side lose power as a partition begins"});
+              "The probability that a partition's larger side loses power as it begins"},
+        Field{"drifts_at_partition", &FaultOptions::drifts_at_partition,
+              "As a partition begins, the clocks on its smaller side become as slow as they may "
+              "be, and the others as fast"});
   }
 };
 

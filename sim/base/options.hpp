@@ -204,6 +204,7 @@ struct WorkloadOptions {
   u32 odd_text_ppm = 0;
   u32 write_ppm = 0;
   u32 burst_ppm = 0;
+  bool chases_stale_reads = false;
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -253,7 +254,10 @@ struct WorkloadOptions {
         Field{"write_ppm", &WorkloadOptions::write_ppm,
               "Share of operations that are a plain SET instead of the usual mix"},
         Field{"burst_ppm", &WorkloadOptions::burst_ppm,
-              "Share of the idle clients that send a request just as a random fault begins"});
+              "Share of the idle clients that send a request just as a random fault begins"},
+        Field{"chases_stale_reads", &WorkloadOptions::chases_stale_reads,
+              "During a random partition, writers use only its larger side. When another node "
+              "begins to acknowledge writes, all readers read at once"});
   }
 };
 

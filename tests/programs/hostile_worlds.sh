@@ -30,6 +30,15 @@ END
 
 sed 's/if self.restarted else 0/if False else 0/' primary_backup.py >forgets_lease.py
 sed 's/+ 1, request.id]/+ 1, self.id]/' quorum_register.py >shares_tags.py
+sed 's|LEASE \* 9 // 10|LEASE|' primary_backup.py >ignores_drift.py
+sed 's|LEASE \* 9 // 10|LEASE * 3 // 2|' primary_backup.py >long_lease.py
+cat >drift.json <<'END'
+{"format": 3, "story": "Clocks drift apart in each partition.", "duration": "3s",
+ "network": {"delay_mean": "200us"}, "disk": {"sync_mean": "200us"},
+ "faults": {"partition_every": "500ms", "cut_mean": "400ms", "drifts_at_partition": true},
+ "workload": {"clients": 6, "readers": 3, "keys": 1, "operations": 2000, "think_mean": "30ms",
+   "timeout": "30ms", "write": "100%", "pinned_clients": "100%", "chases_stale_reads": true}}
+END
 forgets_later='self.count += 1; self.count == 1000 and self.stored.clear()'
 swarm() { exits "$1" snowflk sim swarm --seeds "1..$2" --quiet --failures none "${@:3}"; }
 raft() { echo "python3 raft_variants.py $1 '${2:-{\}}'"; }
@@ -69,6 +78,8 @@ LATE=proposal swarm 0 60 --node "$(raft SendsFirst)"
 
 exits 5 snowflk sim hunt --runs 1000 --failures none --node 'python3 forgets_lease.py'
 exits 5 snowflk sim hunt --runs 1000 --failures none --node 'python3 shares_tags.py'
+exits 5 snowflk sim hunt --runs 1000 --failures none --node 'python3 long_lease.py'
+exits 5 snowflk sim run drift.json --seeds 1..100 --node 'python3 ignores_drift.py'
 MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --node 'python3 raft.py'
 MISTAKE=figure8 exits 3 snowflk sim hunt --runs 500 --failures none --maelstrom classic_raft
 swarm 0 20 --node 'python3 raft.py'

@@ -362,6 +362,10 @@ std::optional<Returned> Clients::on_reply_arrived(u64 slot, Schedule& schedule, 
     SNOWFLK_ASSERT(written);
   }
   const u32 number = connection.client;
+  if (outcome == Outcome::ok && options_.chases_stale_reads && number > options_.readers &&
+      std::exchange(last_writing_node_, connection.node) != connection.node) {
+    for (u32 reader = 1; reader <= options_.readers; ++reader) wake(reader, schedule);
+  }
   if (outcome == Outcome::ok && workload_->follows_redirects()) {
     last_replying_node_ = connection.node;
   }

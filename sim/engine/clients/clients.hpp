@@ -208,6 +208,7 @@ class Clients {
   u32 avoided_node_mask_ = 0;
   u32 leader_mask_ = 0;
   NodeId last_replying_node_;
+  NodeId last_writing_node_;  // only with `chases_stale_reads`
   bool final_reads_started_ = false;
   std::size_t next_final_read_ = 0;  // index of the next final read
   std::vector<FinalRead> issued_final_reads_;
@@ -221,9 +222,10 @@ class Clients {
   std::vector<std::string_view> word_views_;                      // scratch buffer
   std::vector<std::byte> resp_;                                   // scratch buffer
   SNOWFLK_STATE(seed_, nodes_, options_, network_, workload_, operations_left_, avoided_node_mask_,
-                SNOWFLK_NOT_STATE(leader_mask_), last_replying_node_, final_reads_started_,
-                next_final_read_, issued_final_reads_, answered_operations_, clients_, connections_,
-                client_messages_, history_, SNOWFLK_NOT_STATE(recorded_requests_),
+                SNOWFLK_NOT_STATE(leader_mask_), last_replying_node_, last_writing_node_,
+                final_reads_started_, next_final_read_, issued_final_reads_, answered_operations_,
+                clients_, connections_, client_messages_, history_,
+                SNOWFLK_NOT_STATE(recorded_requests_),
                 SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 

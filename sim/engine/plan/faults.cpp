@@ -82,12 +82,13 @@ Duration Faults::schedule_next(FaultClass kind, Schedule& schedule) {
 
 std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
   if (stopped_) return std::nullopt;
-  if (const NodeId node{static_cast<u32>(argument >> 8)}; !node.nobody()) {
-    if (argument != crash_argument(node)) return draw_targeted(node, leader);
-    Fault crash;
-    crash.kind = FaultClass::machine_crash;
-    crash.node = node;
-    return crash;
+  if (const NodeId node{static_cast<u8>(argument >> 8)}; !node.nobody()) {
+    if (argument == targeted_fault_argument(node)) return draw_targeted(node, leader);
+    Fault companion;
+    companion.kind = static_cast<FaultClass>(static_cast<u8>(argument));
+    companion.node = node;
+    companion.ppm = argument >> 16 != 0 ? -kDriftPpmMax : kDriftPpmMax;
+    return companion;
   }
   SNOWFLK_ASSERT(argument < kFaultClassCount);
   const FaultClass kind = static_cast<FaultClass>(argument);

@@ -65,9 +65,10 @@ class Faults {
     return u64{node.value} << 8 | static_cast<u64>(FaultClass::targeted);
   }
 
-  /// Encodes the event argument for a power cut of `node`.
-  static u64 crash_argument(NodeId node) {
-    return u64{node.value} << 8 | static_cast<u64>(FaultClass::machine_crash);
+  /// Encodes the event argument for a fault of `node` that accompanies a partition: a power cut, or
+  /// a drift change that depends on the node's side.
+  static u64 companion_argument(FaultClass kind, NodeId node, bool is_on_smaller_side) {
+    return u64{is_on_smaller_side} << 16 | u64{node.value} << 8 | static_cast<u64>(kind);
   }
 
   /// How long a node stays down.

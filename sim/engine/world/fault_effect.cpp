@@ -1,5 +1,7 @@
 #include "sim/engine/world/fault_effect.hpp"
 
+#include <bit>
+
 #include <algorithm>
 
 namespace snowflk::sim {
@@ -15,17 +17,29 @@ const FaultEffect* find_effect(FaultClass kind,
 
 namespace {
 
-/// A rack that loses power takes its switch with it. Its nodes then restart together, while those
-/// on `side` still rely on what they were promised.
-void maybe_crash_other_side(World& world, u32 side) {
-  const u32 ppm = world.faults().options().crash_at_partition_ppm;
-  if (ppm == 0 || !chance_ppm(world.faults().target_stream(FaultClass::partition), ppm)) return;
+/// Adds what exposes a lease to a partition that cuts off `side`. A rack that loses power takes its
+/// switch with it, so its nodes restart while the others still rely on their promises. Drift makes
+/// the lease last longer than those promises. A write to a deposed leader would make it wait, and
+/// so hide that it still serves reads.
+void accompany_partition(World& world, u32 side) {
+  const FaultOptions& faults = world.faults().options();
+  const u32 others = ((1U << world.size()) - 1) & ~side;
+  const u32 larger_side = std::popcount(side) > std::popcount(others) ? side : others;
+  if (world.options().workload.chases_stale_reads) world.clients().route_writes_to(larger_side);
+  const bool crashes = faults.crash_at_partition_ppm != 0 &&
+                       chance_ppm(world.faults().target_stream(FaultClass::partition),
+                                  faults.crash_at_partition_ppm);
   for (const NodeId node : world.nodes()) {
-    if ((side & node_mask_of(node)) != 0) continue;
-    world.schedule().push_immediate(ScheduledEvent{.at = world.now(),
-                                                   .cause = world.current(),
-                                                   .argument = Faults::crash_argument(node),
-                                                   .kind = EventKind::fault});
+    const bool is_on_smaller_side = (larger_side & node_mask_of(node)) == 0;
+    const auto add = [&](FaultClass kind) {
+      world.schedule().push_immediate(
+          {.at = world.now(),
+           .cause = world.current(),
+           .argument = Faults::companion_argument(kind, node, is_on_smaller_side),
+           .kind = EventKind::fault});
+    };
+    if (crashes && !is_on_smaller_side) add(FaultClass::machine_crash);
+    if (faults.drifts_at_partition) add(FaultClass::drift_change);
   }
 }
 
@@ -48,7 +62,7 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
   if (!system.faults->fault_effect(fault->kind)->begin(world, *fault, record)) return false;
   world.faults().count(fault->kind);
   record.targeted = fault->is_targeted;
-  if (fault->kind == FaultClass::partition) maybe_crash_other_side(world, fault->side);
+  if (fault->kind == FaultClass::partition) accompany_partition(world, fault->side);
   world.clients().begin_burst(world.schedule());
   return true;
 }
@@ -63,6 +77,9 @@ bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRec
   }
   if (ongoing.cut != 0) world.links().remove_cut(ongoing.cut, world.event_context());
   effect.end(world, ongoing.fault, record);
+  if (ongoing.fault.kind == FaultClass::partition && world.options().workload.chases_stale_reads) {
+    world.clients().route_writes_to(0);
+  }
   return true;
 }
 

@@ -7,6 +7,7 @@ void clear_profile(WorldOptions& options) {
   FaultOptions& faults = options.faults;
   for (const FaultClassSpec& spec : kFaultClassSpecs) faults.*spec.every = Duration{0};
   faults.shifting_partitions = false;
+  options.workload.chases_stale_reads = faults.drifts_at_partition = false;
   faults.crash_at_partition_ppm = 0;
   faults.fault_after_request_ppm = options.workload.burst_ppm = options.workload.write_ppm = 0;
 }

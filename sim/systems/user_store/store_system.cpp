@@ -183,6 +183,7 @@ const System& user_store_system() {
     system.scripts = instance_of<StoreScripts>();
     system.traits.property_families = {PropertyFamily::user_code, PropertyFamily::user_store};
     system.traits.default_expectation_json = {};
+    system.traits.routes_writes_to_leaders = false;  // Its leader is unknown.
     system.tuning.prefers_new_seeds = true;  // A black-box store gives little coverage feedback.
     system.tuning.shrinks_event_order = system.tuning.shrinks_by_random_edits = true;
     return system;

@@ -7,28 +7,39 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-/// A node sleeps through the end of its lease, those that granted it restart, or clocks jump. Each
-/// node keeps a reader and a writer.
+/// A leader is paused or cut off while it holds a lease, and each node keeps a reader.
 void use_lease_faults(Prng& prng, WorldOptions& options) {
+  using enum FaultClass;
   options.nodes = 3;
-  options.network = {.delay_mean = milliseconds(1)};
-  options.disk.sync_mean = milliseconds(1);
-  FaultOptions& faults = options.faults;
-  faults.cut_mean = milliseconds(200);
-  faults.pause_mean = milliseconds(500);
-  faults.down_mean = milliseconds(3);
-  faults.crash_at_partition_ppm = kMillion;
-  const bool pauses = prng.chance({1, 3});
-  enable_one_of({pauses ? FaultClass::pause : FaultClass::partition},
-                milliseconds(pauses ? 800 : 400), prng, options);
-  enable_one_of({FaultClass::clock_jump}, milliseconds(400), prng, options);
+  options.network = {};
+  options.disk.sync_mean = microseconds(200);
   options.chaos = seconds(3);
   WorkloadOptions& workload = options.workload;
   workload.keys = 1;
   workload.readers = options.nodes;
   workload.pinned_client_ppm = kMillion;
-  workload.timeout = milliseconds(pauses ? 400 : 30);  // A read must wait for the end of a pause.
+  workload.chases_stale_reads = true;
+  workload.timeout = milliseconds(30);
   spread_operations(2 * options.nodes, 400, options);
+  FaultOptions& faults = options.faults;
+  enable_one_of({clock_jump}, milliseconds(400), prng, options);
+  const u64 variant = prng.below(3);
+  if (variant == 0) {  // It sleeps through the end of its lease, while a read waits for it.
+    enable_one_of({pause}, milliseconds(800), prng, options);
+    faults.pause_mean = milliseconds(500);
+    workload.timeout = milliseconds(400);
+    return;
+  }
+  enable_one_of({partition}, milliseconds(450), prng, options);
+  faults.cut_mean = milliseconds(400);
+  workload.write_ppm = kMillion;
+  if (variant == 1) {  // Those that granted the lease restart.
+    faults.crash_at_partition_ppm = kMillion;
+    faults.down_mean = milliseconds(3);
+  } else {  // Its clock is slow. The lease outlasts the promises only briefly, so writes are dense.
+    faults.drifts_at_partition = true;
+    spread_operations(2 * options.nodes, 800, options);
+  }
 }
 
 /// Each node has several requests in progress, and restarts before the replies to them arrive. With

@@ -117,6 +117,8 @@ constexpr std::string_view kDependentOptions[] = {"garbage_ppm",
                                                   "odd_text_ppm",
                                                   "write_ppm",
                                                   "burst_ppm",
+                                                  "chases_stale_reads",
+                                                  "drifts_at_partition",
                                                   "bootstraps"};
 
 /// An option's name and its value, converted to an integer.

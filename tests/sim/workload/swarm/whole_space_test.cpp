@@ -39,6 +39,8 @@ TEST_CASE("every option of a world has different values in different worlds") {
     add("distinct_values", world.workload.distinct_values);
     add("odd_text_ppm", world.workload.odd_text_ppm);
     add("write_ppm", world.workload.write_ppm);
+    add("chases_stale_reads", world.workload.chases_stale_reads);
+    add("drifts_at_partition", faults.drifts_at_partition);
     add("burst_ppm", world.workload.burst_ppm);
   }
   for (const BoundRow& row : kBoundRows) CHECK(values.contains(row.field.name));
