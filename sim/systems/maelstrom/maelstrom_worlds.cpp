@@ -60,6 +60,7 @@ void apply_maelstrom_profile(u32 number, WorldOptions& options) {
   // Without restarts, a crash leaves three nodes no majority under any further fault.
   if (fault_model_of(options).restarts || prng.chance({1, 3})) return;
   options.faults.machine_crash_every = options.faults.effect_crash_every = Duration{0};
+  options.faults.crash_at_partition_ppm = 0;
 }
 
 }  // namespace snowflk::sim::swarm

@@ -36,16 +36,26 @@ void use_unstable_elections(Prng& prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.down_mean = log_uniform(prng, milliseconds(5), milliseconds(200));
   faults.pause_mean = faults.cut_mean = faults.stall_mean = interval;
-  enable_one_of({partition, one_way_partition, shape, pause}, interval, prng, options);
-  // Jams that overlap deliver the messages of one election during the next.
-  if (prng.chance({2, 3})) enable_one_of({jam}, interval / 3, prng, options);
+  options.network.delay_mean = log_uniform(prng, milliseconds(2), milliseconds(40));
+  options.chaos = interval * 12;
+  spread_operations(2, log_uniform(prng, 2, 31), options);
+  const u64 variant = prng.below(3);
+  if (variant == 0) {  // Jams that overlap deliver the messages of one election during the next.
+    options.network = {.reorder_ppm = kMillion, .delay_mean = options.network.delay_mean};
+    return enable_one_of({jam}, interval / 3, prng, options);
+  }
+  if (variant == 1) {  // A voter restarts just as it meets the candidate that was cut off.
+    enable_one_of({partition}, interval, prng, options);
+    faults.shifting_partitions = true;
+    faults.crash_at_partition_ppm = 750'000;
+    faults.down_mean = milliseconds(2);
+    return;
+  }
+  enable_one_of({partition, one_way_partition, shape, jam, pause}, interval, prng, options);
   enable_one_of({machine_crash, machine_crash, crash_at_io}, interval, prng, options);
   if (prng.chance({1, 2})) enable_one_of({power_cut}, interval * 2, prng, options);
   faults.targeted_fault_every = interval;
   if (prng.chance({1, 2})) options.network.loss_ppm = static_cast<u32>(prng.below(300'000));
-  options.network.delay_mean = log_uniform(prng, milliseconds(2), milliseconds(40));
-  options.chaos = interval * 12;
-  spread_operations(2, log_uniform(prng, 2, 31), options);
 }
 
 void use_sparse_load(Prng& prng, WorldOptions& options) {
