@@ -78,6 +78,8 @@ void directory_links() {
   SNOWFLK_SHOW(symlinkat("loop", AT_FDCWD, "loop"));
   SNOWFLK_SHOW(open("loop", O_RDONLY));
   SNOWFLK_SHOW(link_target("loop", 2));
+  std::array<char, 8> target{};
+  SNOWFLK_SHOW(quote(target.data(), readlinkat(AT_FDCWD, "loop", target.data(), target.size())));
   SNOWFLK_SHOW(symlink("../new", "d/dangling"));
   SNOWFLK_SHOW(open("d/dangling", O_CREAT | O_EXCL, 0644));
   SNOWFLK_SHOW(open("d/dangling", O_CREAT, 0644));
