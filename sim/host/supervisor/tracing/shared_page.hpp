@@ -1,0 +1,36 @@
+// Memory that the supervisor shares with every process, at one fixed address. Only one thread runs
+// at a time, so it needs no lock. The guest library includes this file too.
+#pragma once
+
+#include <array>
+#include <cstdint>
+
+namespace snowflk::supervisor {
+
+/// Above programs that are not position-independent, and below AddressSanitizer's shadow memory.
+inline constexpr std::uint64_t kSharedAddress = 0x7000'0000;
+/// The data is followed by the code that runs injected calls, and by the guest library as the vDSO.
+inline constexpr std::uint64_t kInjectorAddress = kSharedAddress + 0x2000;
+inline constexpr std::uint64_t kVdsoAddress = kSharedAddress + 0x3000;
+inline constexpr std::uint64_t kSharedBytes = 0x7000;
+
+/// Reading a clock takes this long, so that a loop on the clock ends.
+inline constexpr std::int64_t kClockReadNanoseconds = 100;
+
+struct SystemCall {
+  std::int64_t number = 0;  // An injected call's result replaces it.
+  std::array<std::uint64_t, 6> args{};
+};
+
+struct SharedPage {
+  std::int64_t monotonic;         // the running machine's clock, in nanoseconds
+  std::int64_t wall_offset;       // added to that for Unix time
+  std::int64_t clock_reads_left;  // At zero, the vDSO makes a system call, so that others can run.
+  // The arguments of injected calls:
+  std::array<SystemCall, 128> calls;
+  std::array<char, 64> path;
+  std::uint64_t signal_mask;
+};
+static_assert(sizeof(SharedPage) <= kInjectorAddress - kSharedAddress);
+
+}  // namespace snowflk::supervisor
