@@ -12,11 +12,13 @@
 
 namespace snowflk::trace {
 
-/// Adds one field: a number, an enum, a scalar, Bytes, or each field of a described struct.
+/// Adds one field: a number, an enum, a scalar, Bytes, text, or each field of a described struct.
 template <class T>
 void add_field(Digest& digest, const T& value) {
   if constexpr (std::is_same_v<T, Bytes>) {
     digest.add(value);
+  } else if constexpr (std::is_same_v<T, std::string_view>) {
+    digest.add(as_bytes(value));
   } else if constexpr (Described<T>) {
     for_each_field(value, [&](std::string_view, const auto& member) { add_field(digest, member); });
   } else if constexpr (Scalar<T>) {

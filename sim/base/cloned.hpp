@@ -27,10 +27,10 @@ template <class T>
 class Cloned {
  public:
   explicit Cloned(std::unique_ptr<T> value) : value_(std::move(value)) {}
-  Cloned(const Cloned& other) : value_(other->clone()) {}
+  Cloned(const Cloned& other) : value_(other.value_ ? other->clone() : nullptr) {}
   Cloned(Cloned&&) noexcept = default;
   Cloned& operator=(const Cloned& other) {
-    if (this != &other) value_ = other->clone();
+    if (this != &other) *this = Cloned{other};
     return *this;
   }
   Cloned& operator=(Cloned&&) noexcept = default;
@@ -41,6 +41,8 @@ class Cloned {
   T* operator->() { return value_.get(); }
   const T* operator->() const { return value_.get(); }
 
+  [[nodiscard]] T* get() { return value_.get(); }
+  [[nodiscard]] const T* get() const { return value_.get(); }
   /// Exposes the pointee to state hashing and dumps (sim/engine/state/walk.hpp).
   void walk(auto& visitor) const { value_->walk(visitor); }
 

@@ -107,6 +107,7 @@ struct DiskOptions {
   Duration background_delay{};
   u32 slow_read_ppm = 0;
   Duration slow_read_delay_max = milliseconds(400);
+  bool is_strict = false;
   // Internal, for recorded schedules. At a crash, the first operation in a manually scheduled disk
   // queue counts as in flight.
   bool queued_counts_as_in_flight = false;
@@ -142,7 +143,9 @@ struct DiskOptions {
               "Longest extra delay of a slow read"},
         Field{"background_delay_ns", &DiskOptions::background_delay,
               "Extra mean latency of background disk operations (snapshots, merges, segment "
-              "creation) until faults are healed"});
+              "creation) until faults are healed"},
+        Field{"strict", &DiskOptions::is_strict,
+              "For --server: a power cut keeps only what POSIX promises, not all that ext4 would"});
   }
 };
 

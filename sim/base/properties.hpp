@@ -199,6 +199,14 @@ inline constexpr auto kProperties = [] {
     {"agreement", PropertyGroup::in_memory_nodes, "safety",
      "All nodes of a user's store that call `agree` with the same name pass the same value.",
      {PropertyFamily::user_store, 10}, {17}},
+    {"server_exit", PropertyGroup::clients, "safety",
+     "A server neither exits nor crashes by itself. It may after a disk error or on a full disk, "
+     "and is then started again. This is checked with `--server`.",
+     {PropertyFamily::server, 10}, {25}},
+    {"client_exit", PropertyGroup::clients, "safety",
+     "The command of `--client` exits with status 0."},
+    {"valid_reply", PropertyGroup::clients, "safety",
+     "A server sends the built-in client of `--server` one RESP reply to each request."},
     {"keydir_matches_map", PropertyGroup::storage, "safety",
      "A node's keys and values equal those of a reference map that applied the committed log. A "
      "key is marked as corrupt only after corruption of this disk, or of the disk of the "

@@ -31,7 +31,8 @@ enum class PropertyFamily : u8 {
   full,
   user_code,
   user_raft,
-  user_store
+  user_store,
+  server
 };
 
 /// The section of the reference manual that lists a property.

@@ -40,6 +40,7 @@ struct NodeBooted {
 struct NodeCrashed {
   static constexpr std::string_view kName = "node_crashed";
   CrashKind kind = CrashKind::process;
+  Unsynced unsynced = Unsynced::drawn;
   SNOWFLK_FIELDS(NodeCrashed, kind);
 };
 struct NodePaused {
@@ -329,6 +330,18 @@ struct ScriptedInputInjected {
   SNOWFLK_FIELDS(ScriptedInputInjected, input);
 };
 
+// ---- Supervised programs --------------------------------------------------------------------
+
+SNOWFLK_ENUM(ProgramActivity, output, connection, effect, loss, disk_error, exit);
+
+/// Something that an unmodified program does or suffers, as a printable phrase.
+struct ProgramEvent {
+  static constexpr std::string_view kName = "program_event";
+  ProgramActivity activity = ProgramActivity::output;
+  std::string_view text;
+  SNOWFLK_FIELDS(ProgramEvent, activity, text);
+};
+
 /// The variant index enters digests, so append new alternatives at the end.
 using EventPayload =
     std::variant<PowerCut, Healed, ClientPartition, NodeBooted, NodeCrashed, NodePaused,
@@ -337,8 +350,8 @@ using EventPayload =
                  DiskBitFlipped, ClockJumped, Invoked, Returned, RequestArrived, ClientDisconnected,
                  ConnectionLost, PartialPartition, RollingPartitionStep, DriftChanged,
                  SectorFaultInjected, FileLost, NodeWiped, NodeFailedPermanently, NodeUpgraded,
-                 MessageTypeDropped, ScriptedInputInjected, NodeTampered, LaneStalled,
-                 RangeDamaged>;
+                 MessageTypeDropped, ScriptedInputInjected, NodeTampered, LaneStalled, RangeDamaged,
+                 ProgramEvent>;
 
 /// What the network did with a sent frame.
 SNOWFLK_ENUM(SendOutcome, sent,

@@ -28,6 +28,7 @@ namespace snowflk::sim {
 
 class Checks;
 class ConvergenceRules;
+class Cosimulation;
 class Disk;
 class SimNode;
 class Workload;
@@ -54,6 +55,10 @@ class NodeFactory : public Polymorphic {
  public:
   [[nodiscard]] virtual std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                            NodeId id) const = 0;
+  /// Null unless the nodes run in a simulator of their own. If they do, the clients and the faults
+  /// wait for World::begin().
+  [[nodiscard]] virtual std::unique_ptr<Cosimulation> make_cosimulation(
+      const WorldOptions& options) const;
   /// Writes the files that the node has when the world begins.
   virtual void prepare_disk(const WorldOptions& /*options*/, NodeId /*id*/, Disk& /*disk*/) const {}
   /// An error message if the nodes would reject their settings. The other options are valid.
@@ -244,6 +249,9 @@ struct SearchTuning {
   /// Each new worker takes seconds to load the program, and a run takes a good part of a second.
   /// So searches start few workers, and the shrinker skips the passes that need the most runs.
   bool has_expensive_runs = false;
+  /// The nodes have no messages and timers that a script could schedule, and scripted requests
+  /// would change the run. So a shrunk scenario keeps its random workload.
+  bool scripts_only_faults = false;
 };
 
 struct System {

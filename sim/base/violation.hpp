@@ -20,9 +20,17 @@ enum class ViolationKind : u8 {
   liveness = 4,
   linearizability = 5,
   nondeterminism = 6,
-  assertion = 7
+  assertion = 7,
+  limit = 8  // the simulator cannot control a program, so there is no verdict
 };
-SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability, nondeterminism, assertion);
+SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability, nondeterminism, assertion,
+              limit);
+
+inline constexpr std::string_view kLimitHeading = "no verdict, because of a limit of the simulator";
+
+constexpr bool is_verdict(ViolationKind kind) {
+  return kind != ViolationKind::mistake && kind != ViolationKind::limit;
+}
 
 /// Where a violation happened, if a checker detects it only later. The failure report starts there.
 struct ViolationSite {

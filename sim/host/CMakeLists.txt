@@ -8,9 +8,16 @@ add_compile_options(${SNOWFLK_COLD_OPTIONS})
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 snowflk_take(worker_sources sources os workers)  # They are part of snowflk_sim_run.
 snowflk_take(preload_sources sources maelstrom/preload)
+snowflk_take(guest_sources sources supervisor/guest)
+snowflk_take(stub_sources sources supervisor/unsupported.cpp)
+snowflk_take(supervisor_sources sources supervisor)
 snowflk_take(run_sources sources base run search)
 add_library(snowflk_host_run OBJECT ${run_sources})
-add_library(snowflk_host OBJECT ${sources})
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  set(supervisor_sources ${stub_sources})
+endif()
+add_library(snowflk_host OBJECT ${sources} ${supervisor_sources})
+snowflk_join(snowflk_host supervisor supervisor)
 foreach(target snowflk_host_run snowflk_host)
   target_link_libraries(${target} PRIVATE snowflk_core_options snowflk_warnings
     snowflk::dep::fmt snowflk::dep::json snowflk::dep::zlib)
@@ -31,7 +38,20 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     -fno-sanitize=all -s LINKER:--as-needed,-z,initfirst,-z,now,-z,defs)
   target_link_libraries(snowflk_preload PRIVATE snowflk_warnings ${CMAKE_DL_LIBS})
   snowflk_join(snowflk_preload preload)
+
+  # The library that the supervisor maps into each process, also as its vDSO.
+  set(guest_script ${CMAKE_CURRENT_SOURCE_DIR}/supervisor/guest/guest.lds)
+  add_library(snowflk_guest MODULE ${guest_sources})
+  set_target_properties(snowflk_guest PROPERTIES
+    INTERPROCEDURAL_OPTIMIZATION OFF SKIP_BUILD_RPATH ON LINK_DEPENDS ${guest_script})
+  target_include_directories(snowflk_guest PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_options(snowflk_guest PRIVATE
+    -O2 -fno-exceptions -fno-sanitize=all -fno-stack-protector -U_GLIBCXX_ASSERTIONS)
+  target_link_options(snowflk_guest PRIVATE -fno-sanitize=all -nostdlib -s
+    LINKER:-T,${guest_script},--hash-style=both,--build-id=none,-soname,snowflk-guest.so,-z,defs)
+  target_link_libraries(snowflk_guest PRIVATE snowflk_warnings)
 endif()
+snowflk_embed_library(snowflk_host guest_library snowflk_guest)
 snowflk_embed_library(snowflk_host preload_library snowflk_preload)
 snowflk_embed(snowflk_host wasi_host_script maelstrom/wasi_host.cjs)
 

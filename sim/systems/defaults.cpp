@@ -8,6 +8,11 @@
 
 namespace snowflk::sim {
 
+std::unique_ptr<Cosimulation> NodeFactory::make_cosimulation(
+    const WorldOptions& /*options*/) const {
+  return nullptr;
+}
+
 bool ScriptRules::prepare_script(scenario::RunState& run) const {
   if (!run.scenario->manual_scheduling.empty()) {
     set_manual_scheduling(run, run.scenario->manual_scheduling);

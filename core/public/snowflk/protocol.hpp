@@ -199,8 +199,9 @@ class AnyServer {
 
 struct AnyStore;
 namespace sim {
+struct ServerProgram;
 struct System;
-}
+}  // namespace sim
 
 struct AnyProtocol {
   std::string name;
@@ -214,8 +215,9 @@ struct AnyProtocol {
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
   const stores::Survives* survives = nullptr;  // a Raft's fault model, or null
   void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
-  const char* maelstrom_faults = nullptr;  // their names; null without --maelstrom
-  const sim::System* system = nullptr;     // null: the usual system for a Raft or a store
+  const char* maelstrom_faults = nullptr;      // their names; null without --maelstrom
+  const sim::System* system = nullptr;         // null: the usual system for a Raft or a store
+  const sim::ServerProgram* server = nullptr;  // null without --server
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

@@ -55,6 +55,7 @@ u32 Priorities::lane_of(const ScheduledEvent& scheduled_event) const {
     case EventKind::fault_continues:
     case EventKind::crash:
     case EventKind::resume:
+    case EventKind::cosimulated:
     case EventKind::recorded:
     case EventKind::fail_permanently: return first_global_lane + 3;
   }

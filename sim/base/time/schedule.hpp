@@ -43,6 +43,7 @@ enum class EventKind : u8 {
   scripted_input,            // a script gives a node an input; argument: ScriptedInput
   fail_permanently,          // a node fails permanently; argument: `PermanentFault`
   recorded,                  // replays a real node's input; argument: journal index
+  cosimulated,               // the world's Cosimulation has something to report
 };
 
 struct ScheduledEvent {

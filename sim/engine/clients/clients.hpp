@@ -45,7 +45,7 @@ class Clients {
     avoided_node_mask_ = nodes == (1U << nodes_) - 1 ? 0 : nodes;
   }
   /// Routes writing clients to the nodes in this bitmask, unless it is empty. Needed for Raft-only
-  /// nodes, which do not forward requests.
+  /// nodes, which do not forward requests, and for `chases_stale_reads`.
   void route_writes_to(u32 leaders) { leader_mask_ = leaders & ~avoided_node_mask_; }
   /// Wakes about half of the writing clients when a leader is elected. Raft-only nodes do not queue
   /// writes during an election, so a new leader would rarely get one immediately.
@@ -123,6 +123,8 @@ class Clients {
 
   [[nodiscard]] NodeId node_of(u64 connection) const { return connections_[connection - 1].node; }
   [[nodiscard]] const History& history() const { return history_; }
+  /// For the operations of a client that runs outside the engine.
+  [[nodiscard]] History& external_history() { return history_; }
   [[nodiscard]] u64 answered() const { return answered_operations_; }
   /// For a user's store, the node that sent the last successful reply. Otherwise unset.
   [[nodiscard]] NodeId last_replying_node() const { return last_replying_node_; }

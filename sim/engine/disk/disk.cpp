@@ -185,6 +185,16 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   return finished;
 }
 
+void Disk::note_external_failure(DiskActionKind action) {
+  if (take_scripted_failure(action)) {
+    counters_.scripted_errors += 1;
+  } else if (action == DiskActionKind::read) {
+    counters_.read_errors += 1;
+  } else {
+    (action == DiskActionKind::sync ? counters_.sync_errors : counters_.write_errors) += 1;
+  }
+}
+
 bool Disk::take_scripted_failure(DiskActionKind action) {
   const auto scripted = std::ranges::find(scripted_failures_, action);
   if (scripted == scripted_failures_.end()) return false;

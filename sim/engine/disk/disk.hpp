@@ -248,6 +248,8 @@ class Disk {
     scripted_failures_.clear();
     scripted_read_failures_.clear();
   }
+  /// Accounts for a failed operation of a cosimulation, which has its own files.
+  void note_external_failure(DiskActionKind action);
   [[nodiscard]] bool will_fail(DiskActionKind action) const {
     if (action == DiskActionKind::read && !scripted_read_failures_.empty()) return true;
     return std::ranges::find(scripted_failures_, action) != scripted_failures_.end();

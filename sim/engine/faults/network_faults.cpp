@@ -67,6 +67,12 @@ void end_partial_partition(World& /*world*/, const Fault& fault, StepRecord& rec
 
 // Resets the connection between two random peers, or a client connection if they are the same node.
 bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
+  if (world.cosimulation() != nullptr) {
+    if (fault.node == fault.other) return false;
+    world.cosimulation()->reset_connections(fault.node, fault.other);
+    record.what = StreamReset{.first = fault.node, .second = fault.other};
+    return true;
+  }
   if (fault.node != fault.other) {
     if (!world.links().streams().stream_is_up(fault.node, fault.other)) return false;
     world.links().streams().break_connection(fault.node, fault.other, BreakKind::reset,

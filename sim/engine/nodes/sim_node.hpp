@@ -36,6 +36,8 @@ struct NodeTraits {
   bool reorders_inputs_after_pause = false;
   /// A deadline of zero means that work is ready, and not that a timer has expired.
   bool yields_between_tasks = false;
+  /// After a crash, its cosimulation closes them, once the replies in flight have arrived.
+  bool closes_client_connections = false;
 };
 
 class SimNode : public Polymorphic {

@@ -40,7 +40,10 @@ void NodeSupervisor::kill_process(Host& host, CrashKind kind, Unsynced unsynced,
   const BreakKind break_kind = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
   context.streams.crash(host.id, break_kind, context.event_context.schedule,
                         context.event_context.event);
-  context.clients.crash(host.id, kind, context.event_context.schedule, context.event_context.event);
+  if (!host.node->traits().closes_client_connections) {
+    context.clients.crash(host.id, kind, context.event_context.schedule,
+                          context.event_context.event);
+  }
   host.paused = false;
   // The node is down, so dispatching these events only frees their payloads.
   release_backlog(host.backlog, context.event_context.schedule);
@@ -74,11 +77,11 @@ void NodeSupervisor::schedule_restart(const Host& host, const LifecycleContext& 
 }
 
 bool NodeSupervisor::fire_crash_trigger(const Host& host, std::string_view effect, EventId cause,
-                                        VirtualTime now) {
+                                        VirtualTime now, std::optional<bool> is_before) {
   if (crash_triggers_.empty()) return false;
   const bool has_stored_vote =
       crash_triggers_.has_lost_vote_trigger(host.id) && host.replica().has_stored_vote(host.disk);
-  fired_trigger_ = crash_triggers_.fire(host.id, effect, has_stored_vote, now);
+  fired_trigger_ = crash_triggers_.fire(host.id, effect, has_stored_vote, now, is_before);
   triggering_event_ = cause;
   return fired_trigger_ && fired_trigger_->before;
 }

@@ -70,8 +70,8 @@ class NodeSupervisor {
   [[nodiscard]] const CrashTriggers& crash_triggers() const { return crash_triggers_; }
   [[nodiscard]] CrashTriggers& crash_triggers() { return crash_triggers_; }
   /// Fires any crash trigger for `effect` of event `cause`. Returns true if the crash precedes it.
-  bool fire_crash_trigger(const Host& host, std::string_view effect, EventId cause,
-                          VirtualTime now);
+  bool fire_crash_trigger(const Host& host, std::string_view effect, EventId cause, VirtualTime now,
+                          std::optional<bool> is_before = {});
   /// Whether a crash trigger has fired. If so, the crash is the next event.
   [[nodiscard]] bool crash_is_triggered() const { return fired_trigger_.has_value(); }
   [[nodiscard]] const std::optional<CrashTrigger>& fired_trigger() const { return fired_trigger_; }

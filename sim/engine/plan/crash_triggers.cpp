@@ -22,11 +22,13 @@ std::string_view effect_name(u32 number) {
 }
 
 std::optional<CrashTrigger> CrashTriggers::fire(NodeId node, std::string_view effect,
-                                                bool has_stored_vote, VirtualTime now) {
+                                                bool has_stored_vote, VirtualTime now,
+                                                std::optional<bool> is_before) {
   std::erase_if(crash_triggers_, [&](const CrashTrigger& trigger) { return trigger.until < now; });
   for (std::size_t i = 0; i < crash_triggers_.size(); ++i) {
     CrashTrigger& trigger = crash_triggers_[i];
     if (trigger.node != node || trigger.effect != effect) continue;
+    if (is_before.value_or(trigger.before) != trigger.before) continue;
     if (trigger.loses_vote && !has_stored_vote) continue;
     trigger.nth -= 1;
     if (trigger.nth > 0) continue;

@@ -84,8 +84,9 @@ class CrashTriggers {
     });
   }
   /// Call when `node` is about to perform `effect`. Removes and returns any trigger that fires.
+  /// A caller that reports both sides of each effect says with `is_before` which one this is.
   std::optional<CrashTrigger> fire(NodeId node, std::string_view effect, bool has_stored_vote,
-                                   VirtualTime now);
+                                   VirtualTime now, std::optional<bool> is_before = {});
   void disarm_random_triggers() {
     std::erase_if(crash_triggers_,
                   [](const CrashTrigger& trigger) { return trigger.auto_restart; });

@@ -62,6 +62,7 @@ bool defer(Host& host, const Clients& clients, const ScheduledEvent& scheduled_e
     case EventKind::crash:
     case EventKind::resume:
     case EventKind::recorded:
+    case EventKind::cosimulated:
     case EventKind::fail_permanently: return false;
   }
   if (host.paused) host.backlog.push_back(scheduled_event);
@@ -89,7 +90,7 @@ bool on_boot(World& world, const ScheduledEvent& scheduled_event, StepRecord& re
 bool on_crash(World& world, const ScheduledEvent& scheduled_event, StepRecord& record) {
   Host& host = world.host(record.node);
   const ScheduledCrash scheduled = ScheduledCrash::unpacked(scheduled_event.argument);
-  record.what = NodeCrashed{.kind = scheduled.kind};
+  record.what = NodeCrashed{.kind = scheduled.kind, .unsynced = scheduled.unsynced};
   if (scheduled.version) {
     host.set_next_version(*scheduled.version);
     record.what = NodeUpgraded{.version = *scheduled.version};
@@ -272,6 +273,7 @@ bool on_client(World& world, const ScheduledEvent& scheduled_event, StepRecord& 
     if (!disconnected) return false;
     record.what = *disconnected;
     Host& host = world.host(record.node);
+    if (!host.running && world.cosimulation() != nullptr) return true;
     SNOWFLK_ASSERT(host.running);  // a crash ends its connections
     drive(world, host, node::ClientGone{.client = node::ClientId{scheduled_event.argument}},
           record);
@@ -341,6 +343,7 @@ bool handle_event(World& world, const ScheduledEvent& scheduled_event, StepRecor
     case EventKind::crash: return on_crash(world, scheduled_event, record);
     case EventKind::fail_permanently: return on_permanent_fault(world, scheduled_event, record);
     case EventKind::scripted_input: return on_scripted_input(world, scheduled_event, record);
+    case EventKind::cosimulated: return world.cosimulation()->handle_event(world, record);
     case EventKind::recorded: break;  // dispatch() has handled it.
     case EventKind::resume: {
       Host& host = world.host(record.node);
@@ -384,7 +387,7 @@ void dispatch_triggered_crash(World& world, StepRecord& record) {
   const Host& host = world.host(trigger.node);
   record.at = world.now();
   record.node = trigger.node;
-  record.what = NodeCrashed{.kind = trigger.crash};
+  record.what = NodeCrashed{.kind = trigger.crash, .unsynced = trigger.unsynced};
   record.stopped = true;
   record.kept = surviving_unsynced_data(host, trigger.unsynced);
   if (!trigger.auto_restart) return;

@@ -156,6 +156,10 @@ void ScriptControls::deliver(u64 held, bool keep_copy, const FrameCorruption& co
 
 bool ScriptControls::notify_connection(NodeId id, NodeId peer, bool up) {
   if (!world_.is_up(id)) return false;
+  if (world_.cosimulation() != nullptr) {
+    world_.cosimulation()->reset_connections(id, peer);
+    return true;
+  }
   const bool can_connect = world_.can_connect(id, peer);
   return world_.links().streams().notify_now(id, peer, up, can_connect, world_.schedule(), {});
 }

@@ -48,12 +48,18 @@ World::World(const WorldOptions& options)
       links_(options),
       clients_(options),
       faults_(options.seed, options.nodes, options.faults, *options.system),
-      fault_targeter_(options.seed) {
+      fault_targeter_(options.seed),
+      cosimulation_(options.system->nodes->make_cosimulation(options)) {
   schedule_.set_delays(options.clock.tick, options.clock.wake_delay_max);
   for (u32 id = 1; id <= options.nodes; ++id) {
     schedule_.push(ScheduledEvent{.at = now(), .node = id, .kind = EventKind::boot});
   }
   clients_.set_avoided_nodes(membership_.non_member_mask(supervisor_.hosts()));
+  if (cosimulation() == nullptr) begin();
+}
+
+void World::begin() {
+  began_at_ = now();
   clients_.begin(schedule_);
   faults_.begin(schedule_);
 }
@@ -96,6 +102,7 @@ bool World::idle() const {
       case EventKind::client_reply:
       case EventKind::crash:
       case EventKind::recorded:
+      case EventKind::cosimulated:
       case EventKind::scripted_input: return true;
       case EventKind::wake:
       case EventKind::stream_connect:
@@ -113,9 +120,15 @@ bool World::idle() const {
   });
 }
 
+bool World::has_due_event(VirtualTime limit) {
+  if (supervisor_.crash_is_triggered()) return true;
+  if (cosimulation() != nullptr) cosimulation()->advance(*this, std::min(limit, next_event()));
+  return !schedule_.empty() && schedule_.next().at <= limit;
+}
+
 std::optional<StepRecord> World::step(VirtualTime limit) {
   std::optional<StepRecord> record;
-  while (supervisor_.crash_is_triggered() || (!schedule_.empty() && schedule_.next().at <= limit)) {
+  while (has_due_event(limit)) {
     if (run_next_event(limit, record.emplace())) return record;
   }
   if (limit != kEndOfTime) schedule_.advance_to(limit);
@@ -149,6 +162,7 @@ bool World::run_next_event(VirtualTime limit, StepRecord& record) {
   record.notes = buffers_.notes;
   counters_.events += 1;
   if (record.stepped) counters_.inputs += 1;
+  if (cosimulation() != nullptr) digest_.add(cosimulation()->observe(*this, record));
   if (keeps_digest_) add_to_digest(record);
   return true;
 }
@@ -170,6 +184,7 @@ void World::fork(u64 number) {
   clients_.fork(number);
   faults_.fork(number);
   fault_targeter_.fork(number);
+  if (cosimulation() != nullptr) cosimulation()->fork(number);
 }
 
 void World::report(const Violation& violation) {

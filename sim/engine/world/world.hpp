@@ -29,6 +29,7 @@
 #include "sim/engine/plan/fault_targeter.hpp"
 #include "sim/engine/plan/faults.hpp"
 #include "sim/engine/plan/ongoing_faults.hpp"
+#include "sim/engine/world/cosimulation.hpp"
 #include "sim/engine/world/driver.hpp"
 #include "sim/engine/world/healing.hpp"
 
@@ -56,6 +57,8 @@ class World {
 
   // ---- Stepping ------------------------------------------------------------------------------
 
+  /// Starts the clients and the random faults. Only a world with a cosimulation needs this call.
+  void begin();
   /// Runs the next event that is due by `limit`. If there is none, advances `now()` to `limit` and
   /// returns nullopt. The record is valid until the next non-const call. Always pass a limit if
   /// random faults are enabled: an idle world could otherwise loop forever on no-op faults.
@@ -119,6 +122,9 @@ class World {
   [[nodiscard]] VirtualTime next_event() const {
     return schedule_.empty() ? kEndOfTime : schedule_.next().at;
   }
+  [[nodiscard]] bool has_begun() const { return began_at_ != kEndOfTime; }
+  /// When the fault phase ends, unless a script lasts longer. REQUIRES: has_begun().
+  [[nodiscard]] VirtualTime fault_phase_end() const { return began_at_ + options_.chaos; }
   [[nodiscard]] bool healed() const { return healing_.has_begun(); }
   [[nodiscard]] const WorldCounters& counters() const { return counters_; }
   /// A hash of all inputs and effects so far.
@@ -151,6 +157,8 @@ class World {
   [[nodiscard]] Clients& clients() { return clients_; }
   [[nodiscard]] const Faults& faults() const { return faults_; }
   [[nodiscard]] Faults& faults() { return faults_; }
+  [[nodiscard]] const Cosimulation* cosimulation() const { return cosimulation_.get(); }
+  [[nodiscard]] Cosimulation* cosimulation() { return cosimulation_.get(); }
   [[nodiscard]] Replay& replay() { return replay_; }
   [[nodiscard]] StepBuffers& buffers() { return buffers_; }
   [[nodiscard]] FaultTargeter& fault_targeter() { return fault_targeter_; }
@@ -182,6 +190,7 @@ class World {
  private:
   /// REQUIRES: `id` is the only host, as in a journal replay (`Replay::numbers`).
   [[nodiscard, gnu::cold]] const Host& recorded_host(NodeId id) const;
+  bool has_due_event(VirtualTime limit);
   bool run_next_event(VirtualTime limit, StepRecord& record);
   void add_to_digest(const StepRecord& record);
 
@@ -201,9 +210,12 @@ class World {
   bool keeps_digest_ = true;
   StepBuffers buffers_;
   Replay replay_;
+  Cloned<Cosimulation> cosimulation_;
+  VirtualTime began_at_ = kEndOfTime;
   SNOWFLK_STATE(options_, schedule_, supervisor_, membership_, links_, clients_, faults_,
                 fault_targeter_, ongoing_faults_, healing_, counters_, violation_,
-                SNOWFLK_NOT_STATE(digest_, keeps_digest_, buffers_, replay_));
+                SNOWFLK_NOT_STATE(digest_, keeps_digest_, buffers_, replay_, cosimulation_,
+                                  began_at_));
 };
 
 }  // namespace snowflk::sim

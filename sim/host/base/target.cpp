@@ -7,26 +7,17 @@
 #include <random>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/base/hash.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/os/linux.hpp"
+#include "sim/systems/server/server_program.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::host {
 namespace {
-
-u32 hash_of_file(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  if (!file) return std::random_device{}();  // A random hash matches no saved results.
-  std::string read_buffer(64 << 10, '\0');
-  u64 hash = 0;
-  while (file.read(read_buffer.data(), std::ssize(read_buffer)).gcount() > 0) {
-    hash = hash64(as_bytes(read_buffer).first(static_cast<std::size_t>(file.gcount())), hash);
-  }
-  return static_cast<u32>(hash);
-}
 
 /// Hashes the --node command and the files that it names, but not those that they load. The result
 /// is cached, so that a search does not attribute its earlier runs to code edited in the meantime.
@@ -39,7 +30,14 @@ std::string command_suffix(const Target& target) {
   if (const char* faults = target.user_code->maelstrom_faults) {
     hash = hash64(as_bytes(std::string_view{faults}), hash);
   }
-  for (const std::string& word : split_shell_words(command)) {
+  std::string commands = command;
+  if (const sim::ServerProgram* server = target.user_code->server) {
+    commands += ' ' + server->client_command;
+    const std::string settings = fmt::format("{} {}", fmt::join(target.node_arguments, " "),
+                                             fmt::join(server->environment, " "));
+    hash = hash64(as_bytes(settings), hash);
+  }
+  for (const std::string& word : split_shell_words(commands)) {
     std::error_code error;
     if (std::filesystem::is_regular_file(word, error)) hash = mix64(hash + hash_of_file(word));
   }
@@ -72,6 +70,17 @@ const TargetKind kUserClassTarget{RequiredTarget::any_raft, user_code_name, exec
                                   kSimulatorOnlyHelp, kProtocolModeOnlyHelp};
 const TargetKind kUserProgramTarget{RequiredTarget::any_raft, user_code_name, command_suffix,
                                     kSimulatorOnlyHelp, kProtocolModeOnlyHelp};
+
+u32 hash_of_file(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
+  if (!file) return std::random_device{}();  // A random hash matches no saved results.
+  std::string read_buffer(64 << 10, '\0');
+  u64 hash = 0;
+  while (file.read(read_buffer.data(), std::ssize(read_buffer)).gcount() > 0) {
+    hash = hash64(as_bytes(read_buffer).first(static_cast<std::size_t>(file.gcount())), hash);
+  }
+  return static_cast<u32>(hash);
+}
 
 std::string program_id(const Target& target) {
   return std::string{build_id()} + target.kind->id_suffix(target);

@@ -57,6 +57,9 @@ struct Target {
 /// The body of a command.
 using Action = std::function<Exit(const Target&)>;
 
+/// Hashes the contents. A file that cannot be read gets a random number.
+u32 hash_of_file(const std::string& path);
+
 /// build_id(), followed by the name and a hash of the user's code, if there is any:
 /// "0.2.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". Editing the code therefore invalidates saved results.
 std::string program_id(const Target& target);

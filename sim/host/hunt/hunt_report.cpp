@@ -56,12 +56,16 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarge
                                 const FailureGroup& group, bool should_shrink,
                                 SearchDriver& driver) {
   const auto print_line = [&](const std::string& line) { driver.print_text(line + '\n'); };
-  print_line(fmt::format("run {}{}: {} does not hold: {}", group.run,
+  const sim::ViolationKind kind = group.violation.kind;
+  const std::string heading = kind == sim::ViolationKind::limit ? std::string{sim::kLimitHeading}
+                              : is_verdict(kind) ? group.violation.property + " does not hold"
+                                                 : "the test cannot run";
+  print_line(fmt::format("run {}{}: {}: {}", group.run,
                          group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
-                         group.violation.property, group.violation.sentence));
+                         heading, group.violation.sentence));
   driver.print_text(target.system().checking->violation_notes(group.violation));
   FailureFiles files;
-  if (!driver.saves_failures()) return files;
+  if (!driver.saves_failures() || kind == sim::ViolationKind::mistake) return files;
   const std::string stem = failure_file_stem(group);
   const auto saved = driver.save_failure(stem + ".json", scenario_text(hunt_target, group.first));
   if (!saved) {
@@ -76,7 +80,7 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::HuntTarge
   // Do not shrink hangs (every attempt would time out) or nondeterminism (attempts are unreliable).
   const bool is_unshrinkable = group.violation.rule == sim::kHangRule ||
                                group.violation.rule.contains("of processor time") ||
-                               group.violation.kind == sim::ViolationKind::nondeterminism;
+                               kind == sim::ViolationKind::nondeterminism || !is_verdict(kind);
   if (should_shrink && !is_unshrinkable) {
     shrink_failure(target, driver.failure_path(stem), driver.options().jobs, files);
   }

@@ -20,18 +20,6 @@
 namespace snowflk::host {
 namespace {
 
-/// Checks the names of --faults or --no-faults, and appends the arguments that repeat them.
-OrExit<void> check_fault_names(const char* flag, const std::vector<std::string>& names,
-                               std::vector<std::string>& words) {
-  for (const std::string& name : names) {
-    if (std::ranges::count(sim::kMaelstromFaultNames, name) != 0) continue;
-    return usage_error("{}: expected {}, found '{}'; partitions, delay and loss are always on",
-                       flag, fmt::join(sim::kMaelstromFaultNames, ", "), sim::printable(name, 60));
-  }
-  if (!names.empty()) words.insert(words.end(), {flag, fmt::format("{}", fmt::join(names, ","))});
-  return {};
-}
-
 /// Runs the program in a worker, because it may crash or hang.
 bool uses_its_disk(const AnyProtocol& program) {
   const auto result = sim::run_isolated([&] {
@@ -62,11 +50,8 @@ void discard_launchers() { maelstrom::launchers_instance()->clear(); }
 }  // namespace
 
 Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Action& action) {
-  auto words = prepare_program_options(target, options);
+  auto words = prepare_program_options(target, options, sim::kMaelstromFaultNames);
   if (!words) return words.error();
-  auto checked = check_fault_names("--faults", options.added_faults, *words);
-  if (checked) checked = check_fault_names("--no-faults", options.removed_faults, *words);
-  if (!checked) return checked.error();
 
   std::at_quick_exit(discard_launchers);  // Reaps the programs when a worker exits.
   try {

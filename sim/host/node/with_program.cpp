@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/base/system.hpp"
 #include "sim/base/text/exact_json.hpp"
@@ -69,9 +70,9 @@ std::string describe_message_body(std::string_view /*name*/, std::string_view by
   return text;
 }
 
-OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
-                                                         ProgramOptions& options) {
-  const char* const flag = options.is_maelstrom ? "--maelstrom" : "--node";
+OrExit<std::vector<std::string>> prepare_program_options(
+    const Target& target, ProgramOptions& options, std::span<const std::string_view> fault_names) {
+  const std::string& flag = options.flag;
   // Depends on the kind of node: the flag would silently replace the user's compiled-in code.
   if (!target.provides(RequiredTarget::store)) {
     return usage_error(
@@ -87,6 +88,17 @@ OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
       return usage_error("--node-timeout: expected a duration above 0, such as 30s");
     }
     words.insert(words.end(), {"--node-timeout", options.timeout_text});
+  }
+  for (const auto& [option, names] : {std::pair{"--faults", &options.added_faults},
+                                      std::pair{"--no-faults", &options.removed_faults}}) {
+    for (const std::string& name : *names) {
+      if (std::ranges::count(fault_names, name) != 0) continue;
+      return usage_error("{}: expected {}, found '{}'{}", option, fmt::join(fault_names, ", "),
+                         sim::printable(name, 60),
+                         flag == "--maelstrom" ? "; partitions, delay and loss are always on" : "");
+    }
+    if (!names->empty())
+      words.insert(words.end(), {option, fmt::format("{}", fmt::join(*names, ","))});
   }
   return words;
 }

@@ -16,15 +16,18 @@ struct ProgramOptions {
   std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
-  bool is_maelstrom = false;                // The command was given with --maelstrom.
+  std::string flag = "--node";              // the option that has given the command
+  std::string client;                       // --client
+  std::string disk;                         // --disk
   std::vector<std::string> added_faults;    // --faults
   std::vector<std::string> removed_faults;  // --no-faults
 };
 
-/// Checks the options that --node and --maelstrom share, and sets `options.timeout`. Returns the
+/// Checks the options that all kinds of programs share, and sets `options.timeout`. Returns the
 /// arguments that repeat them.
-OrExit<std::vector<std::string>> prepare_program_options(const Target& target,
-                                                         ProgramOptions& options);
+OrExit<std::vector<std::string>> prepare_program_options(
+    const Target& target, ProgramOptions& options,
+    std::span<const std::string_view> fault_names = {});
 
 /// Formats a JSON message body for display.
 std::string describe_message_body(std::string_view name, std::string_view bytes);

@@ -9,6 +9,7 @@
 #include "sim/checkers/history/history_text.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/run/outside_files.hpp"
 #include "sim/host/run/run_seed.hpp"
 #include "sim/report/trace_file/tla.hpp"
 #include "sim/report/trace_file/trace_file.hpp"
@@ -24,15 +25,18 @@ class HeaderFooterFile : public RunFile {
   HeaderFooterFile(const std::string& path, std::string_view schema)
       : RunFile(path), schema_(schema) {}
   void begin(const LoadedScenario& loaded, u64 seed) override {
+    target_ = loaded.target;
     sim::trace_file::append_header(buffer(), identity_of(loaded, seed),
                                    sim::scenario::run_options(loaded.scenario, seed), schema_);
   }
   void finish(const CompletedRun& run) override {
-    sim::trace_file::append_footer(buffer(), trace_footer_of(run));
+    sim::trace_file::append_footer(buffer(), trace_footer_of(run),
+                                   hash_inputs(target_, run.result.outside_files));
   }
 
  private:
   std::string_view schema_;
+  Target target_;
 };
 
 class TraceFile final : public HeaderFooterFile {

@@ -227,7 +227,12 @@ std::string bisect_command(const LoadedScenario& loaded, const CompletedRun& run
 std::string failure_lines(const LoadedScenario& loaded, const CompletedRun& run) {
   if (exit_code_for(run) == Exit::pass) return {};
   if (exit_code_for(run) == Exit::usage) {
-    return fmt::format("{}: {} (seed {})\n", loaded.name, failure_message_of(run), run.result.seed);
+    return fmt::format("{}: {} (seed {})\n{}", loaded.name, failure_message_of(run),
+                       run.result.seed, run.result.violation->details);
+  }
+  if (exit_code_for(run) == Exit::unfinished) {
+    return fmt::format("{}: {}\n{}to repeat it: {}\n", sim::kLimitHeading, failure_message_of(run),
+                       run.result.violation->details, repro_command(loaded, run));
   }
   std::string lines = fmt::format("{} does not hold: {}\n{}", property_of(run),
                                   failure_message_of(run), violation_notes(loaded, run));

@@ -129,6 +129,10 @@ ShrinkResult shrink_faults_first(const LoadedRun& failed_run, const Failure& fai
   const auto& scenario = failed_run.loaded.scenario;
   const auto script = sim::search::record_fault_script(
       scenario, sim::scenario::run_options(scenario, failed_run.seed), failure, context);
+  if (!script && scenario.system().tuning.scripts_only_faults) {
+    return {.recording = {.scenario = scenario,
+                          .options = sim::scenario::run_options(scenario, failed_run.seed)}};
+  }
   if (!script) return shrink_schedule_first(failed_run, failure, options, context);
   ShrinkResult shrunk = sim::search::shrink(*script, failure, options, context);
   shrunk.recording = sim::search::with_rounded_waits(
@@ -164,7 +168,8 @@ std::expected<bool, FileError> shrink_to_file(ShrunkFile& file, const LoadedRun&
     const RecordedRun original_run{
         .scenario = scenario, .options = sim::scenario::run_options(scenario, failed_run.seed)};
     shrunk = sim::search::shrink_script(original_run, failure, options, context);
-  } else if (scenario.system().tuning.has_expensive_runs && !scenario.recorded) {
+  } else if (const auto& tuning = scenario.system().tuning;
+             tuning.scripts_only_faults || (tuning.has_expensive_runs && !scenario.recorded)) {
     shrunk = shrink_faults_first(failed_run, failure, options, context);
   } else if (context.uses_external_program && !scenario.recorded) {
     shrunk = shrink_schedule_first(failed_run, failure, options, context);

@@ -400,6 +400,7 @@ std::string phrase(const EventPayload& payload) {
             return fmt::format("loses power, and a file is lost: {}", bitcask::file_name(e.file));
           },
           [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
+          [](const ProgramEvent& e) { return std::string{e.text}; },
           [](const NodeWiped&) { return "is killed, and its data directory is wiped"; },
           [](const NodeTampered& e) { return describe_tampering(e); },
           [](const NodeFailedPermanently& e) { return std::string{fault_phrase(e.fault)}; },

@@ -65,12 +65,15 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   StoryLines lines;
   if (!add_to_summary(record)) {
     if (style_.prints_every_operation) observe_operation(record, history);
-    const bool is_recovery = std::holds_alternative<NodeResumed>(record.what);
+    const auto* program = std::get_if<ProgramEvent>(&record.what);
+    const bool is_ordinary =
+        std::holds_alternative<NodeResumed>(record.what) ||
+        (program != nullptr && program->activity <= ProgramActivity::connection);
     const auto custom_text =
         actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
     std::string text = custom_text ? *custom_text : phrase(record.what);
     if (record.targeted && !text.empty()) text += " (targeted)";
-    add(lines, std::move(text), is_recovery ? LineColour::plain : LineColour::fault);
+    add(lines, std::move(text), is_ordinary ? LineColour::plain : LineColour::fault);
   }
   if (actor.node.nobody()) return print_step(record.at, actor, lines);
   const StepNotes notes = actor.source->notes(record);

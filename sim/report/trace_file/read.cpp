@@ -99,6 +99,17 @@ std::optional<TraceFooter> parse_footer(std::string_view line) {
                      .digest = *digest};
 }
 
+std::map<std::string, std::string> parse_inputs(std::string_view footer_line) {
+  const Json object = parse_json_object(footer_line);
+  std::map<std::string, std::string> inputs;
+  const auto found = object.find("inputs");
+  if (found == object.end() || !found->is_object()) return inputs;
+  for (const auto& [name, hash] : found->items()) {
+    if (hash.is_string()) inputs[bytes_of(name)] = hash.get<std::string>();
+  }
+  return inputs;
+}
+
 std::string describe_event(std::string_view line) {
   const Json object = parse_json_object(line);
   const auto id = number_field(object, "i");

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <expected>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -54,7 +55,9 @@ enum class DetailLevel : u8 { brief, whole };
 void append_event(std::string& out, const StepRecord& record, const Digest& digest,
                   DetailLevel detail_level = DetailLevel::brief,
                   const std::optional<Digest>& state = {});
-void append_footer(std::string& out, const TraceFooter& footer);
+/// `inputs` are the hashes of real files and variables, by name.
+void append_footer(std::string& out, const TraceFooter& footer,
+                   const std::map<std::string, std::string>& inputs = {});
 
 /// Parses the header line of a file with the schema `expected_schema`, or returns an error message.
 std::expected<Identity, std::string> parse_header(std::string_view line,
@@ -62,6 +65,7 @@ std::expected<Identity, std::string> parse_header(std::string_view line,
 /// Parses the final verdict line. Returns nullopt if `line` is not one.
 std::optional<TraceFooter> parse_footer(std::string_view line);
 
+std::map<std::string, std::string> parse_inputs(std::string_view footer_line);
 /// Describes an event's line: "event 17 at 0.250000s on node 2: frame_delivered". Returns "its end"
 /// for any other line, such as the footer.
 std::string describe_event(std::string_view line);

@@ -165,8 +165,16 @@ void append_event(std::string& out, const StepRecord& record, const Digest& dige
   out += '\n';
 }
 
-void append_footer(std::string& out, const TraceFooter& footer) {
-  JsonWriter{out}.begin_object().members(footer).end_object();
+void append_footer(std::string& out, const TraceFooter& footer,
+                   const std::map<std::string, std::string>& inputs) {
+  JsonWriter json{out};
+  json.begin_object().members(footer);
+  if (!inputs.empty()) {
+    json.key("inputs").begin_object();
+    for (const auto& [name, hash] : inputs) json.member(name, hash);
+    json.end_object();
+  }
+  json.end_object();
   out += '\n';
 }
 

@@ -141,8 +141,8 @@ const ObjectSchema& priorities_schema() {
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{
       {"program", kTextShape,
-       "The command line of the node program under test. It is run only if passed with --node or "
-       "--maelstrom"},
+       "The command line of the node program under test. It is run only if passed with --node, "
+       "--maelstrom or --server"},
       {"maelstrom_faults", kTextShape,
        "Marks the program as a Maelstrom node, and lists its faults. They replace the defaults, "
        "--faults and --no-faults"},

@@ -43,7 +43,7 @@ std::optional<ParseError> read_program_keys(const Value& file, Scenario& scenari
   return error_at_key(
       file, "program",
       fmt::format("this scenario tests the program `{}`, but cannot start it: "
-                  "give the command with --node{}",
+                  "give the command with --node or --server{}",
                   program, is_example ? ", or set MISTAKE and use --example-raft" : ""));
 }
 

@@ -15,7 +15,7 @@ namespace {
 
 /// Keeps injecting faults until the scenario's duration has elapsed.
 bool finish_fault_phase(RunState& run) {
-  const VirtualTime end{run.world.options().chaos.value};
+  const VirtualTime end = run.world.fault_phase_end();
   return run.world.now() >= end || run.run_for(Duration{(end - run.world.now()).value});
 }
 
@@ -318,6 +318,7 @@ RunResult complete_run(RunState& run) {
   if (run.settings.digests_final_state) state = state::digest_of(run.world);
   std::string unreached_deviation = describe_unreached_deviation(run);
   Evidence evidence = evidence_of(run, unreached_deviation);
+  const Cosimulation* const cosimulation = run.world.cosimulation();
   return RunResult{
       .seed = options.seed,
       .violation = run.violation,
@@ -342,7 +343,9 @@ RunResult complete_run(RunState& run) {
       .reached = run.checks->reached(),
       .calls = std::move(run.calls),
       .evidence = std::move(evidence),
-      .isolation = isolation_of(options.user_code)};
+      .isolation = isolation_of(options.user_code),
+      .outside_files =
+          cosimulation == nullptr ? std::vector<std::string>{} : cosimulation->outside_files()};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -92,11 +92,12 @@ struct RunResult {
   StateCounts reached;                         // coverage points hit by a user's store
   std::vector<UserCall> calls;  // calls into the user's code, if `digests_final_state`
   Evidence evidence;
-  Isolation isolation = Isolation::none;  // what RunSettings::isolates_nodes does to this run
+  Isolation isolation = Isolation::none;     // what RunSettings::isolates_nodes does to this run
+  std::vector<std::string> outside_files{};  // real files that supervised programs have read
   SNOWFLK_STATE(seed, violation, convergence_skip_reason, unreached_deviation, search_hit_limit,
                 property_checks, events, end, digest, state, faults, answers, steps_done,
                 is_outside_fault_model, skipped_step_indexes, step_start_times, picked_messages,
-                waived, reached, SNOWFLK_NOT_STATE(calls), evidence, isolation);
+                waived, reached, SNOWFLK_NOT_STATE(calls), evidence, isolation, outside_files);
 };
 
 /// Returns a run's options: the file's settings on top of the defaults or generated values.

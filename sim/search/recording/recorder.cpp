@@ -91,6 +91,15 @@ void Recorder::event(const World& world, const StepRecord& record) {
         scenario::CrashArgs{.trigger = "before call", .nth = trigger->nth});
     is_next_crash_recorded_ = true;
   }
+  if (const auto& trigger = world.supervisor().fired_trigger();
+      trigger && world.cosimulation() != nullptr) {
+    // A trigger still hits its effect when other steps move. It is armed in the instant of the
+    // effect, which is reported a nanosecond later.
+    add(record, trigger->crash == CrashKind::process ? Verb::crash : Verb::power_cut,
+        scenario::CrashArgs{.trigger = (trigger->before ? "before " : "after ") + trigger->effect});
+    steps_.back().step.not_before = record.at - nanoseconds(1);
+    is_next_crash_recorded_ = true;
+  }
   const auto* boot = std::get_if<NodeBooted>(&record.what);
   if (boot != nullptr && boot->start > 1) {
     const Host& host = world.host(record.node);

@@ -21,12 +21,15 @@ using scenario::Verb;
 class FaultRecorder final : public scenario::Watcher {
  public:
   void event(const World& world, const StepRecord& record) override {
+    if (!world.has_begun()) return;
     schedule_.event(world, record);
+    last_event_ = world.now();
     if (world.healed() && !healed_at_) healed_at_ = world.now();
     if (healed_at_) return;
     record_links(world, LinkState::open, Verb::heal);
     record_links(world, LinkState::drop, Verb::cut);
     record_links(world, LinkState::jam, Verb::jam);
+    if (world.system().tuning.scripts_only_faults) record_stalls_and_resets(world, record);
     for (const Host& host : world.supervisor().hosts()) {
       if (std::exchange(is_paused_[host.id], host.paused) == host.paused) continue;
       steps_.push_back(
@@ -37,6 +40,8 @@ class FaultRecorder final : public scenario::Watcher {
   [[nodiscard]] std::optional<RecordedRun> fault_script(const scenario::Scenario& scenario,
                                                         const WorldOptions& options) const {
     RecordedRun run = schedule_.recording(scenario, options, schedule_.saw_healing());
+    const bool scripts_only_faults = options.system->tuning.scripts_only_faults;
+    if (scripts_only_faults) run.scenario.script.emplace_back(Verb::run).not_before = last_event_;
     if (run.scenario.script.empty()) return std::nullopt;
     run = with_only_commands_and_faults(run);
     auto& script = run.scenario.script;
@@ -48,6 +53,12 @@ class FaultRecorder final : public scenario::Watcher {
       end.not_before = *healed_at_;
     }
     std::erase_if(script, [](const Step& step) { return step.verb == Verb::give_up; });
+    if (scripts_only_faults) {
+      run.scenario.user_code = scenario.user_code;
+      run.scenario.scope = scenario.scope;
+      std::erase_if(script, [](const Step& step) { return step.verb == Verb::propose; });
+      run.options.workload = options.workload;
+    }
     const std::vector<Step> recorded = std::exchange(script, {});
     std::ranges::merge(recorded, steps_, std::back_inserter(script), {}, &Step::not_before,
                        &Step::not_before);
@@ -58,6 +69,21 @@ class FaultRecorder final : public scenario::Watcher {
   }
 
  private:
+  void record_stalls_and_resets(const World& world, const StepRecord& record) {
+    if (const auto* reset = std::get_if<StreamReset>(&record.what)) {
+      Step& step = steps_.emplace_back(Verb::stream_down);
+      step.not_before = world.now();
+      step.links.push_back({.from = {.number = reset->second.value, .name = {}},
+                            .to = {.number = reset->first.value, .name = {}}});
+    }
+    for (const Host& host : world.supervisor().hosts()) {
+      const bool is_stalled = host.disk.stalled_until() > world.now();
+      if (std::exchange(is_stalled_[host.id], is_stalled) == is_stalled) continue;
+      steps_.push_back(
+          step_of(is_stalled ? Verb::hold_disk : Verb::release_disk, host.id.value, world.now()));
+    }
+  }
+
   /// Adds one step for all links that have just changed to `state`.
   void record_links(const World& world, LinkState state, Verb verb) {
     Step step{verb};
@@ -78,10 +104,12 @@ class FaultRecorder final : public scenario::Watcher {
   }
 
   Recorder schedule_;
+  VirtualTime last_event_;
   std::optional<VirtualTime> healed_at_;
   std::vector<Step> steps_;
   std::map<std::pair<NodeId, NodeId>, LinkState> links_;
   std::map<NodeId, bool> is_paused_;
+  std::map<NodeId, bool> is_stalled_;
 };
 
 }  // namespace
@@ -124,7 +152,9 @@ void simplify_network(ShrinkState& best) {
 }
 
 void shorten_waits(ShrinkState& best) {
-  const Duration wait_min = best->options.scope.scaled(kDefaultTimeScale);
+  // The time scale of a server is only a guess.
+  const Duration wait_min = best->options.scope.scaled(kDefaultTimeScale) /
+                            (best->options.system->tuning.scripts_only_faults ? 4 : 1);
   for (std::size_t at = 0; at < best.size();) {
     RecordedRun candidate = *best;
     auto& script = candidate.scenario.script;

@@ -23,6 +23,15 @@ void simplify_network(ShrinkState& best);
 /// Halves each wait that is longer than the nodes' timeouts, as often as possible.
 void shorten_waits(ShrinkState& best);
 
+// ---- server_passes.cpp
+
+/// Makes all power cuts lose everything that is not synced.
+void lose_all_unsynced_data(ShrinkState& best);
+/// Tries fewer clients and keys, and shorter values.
+void reduce_workload(ShrinkState& best);
+/// Joins the steps of a power cut of several machines.
+void merge_simultaneous_steps(ShrinkState& best);
+
 /// Tries a random walk of edits.
 void edit_at_random(ShrinkState& best);
 

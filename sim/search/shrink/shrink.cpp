@@ -21,6 +21,7 @@ class Shrinker {
   explicit Shrinker(ShrinkState& best) : best_(best) {}
 
   ShrinkResult run() {
+    if (best_->options.system->tuning.scripts_only_faults) return shrink_server_faults();
     if (has_expensive_runs() && best_->scenario.manual_scheduling.empty()) {
       return shrink_fault_script();
     }
@@ -73,6 +74,17 @@ class Shrinker {
     run_passes(simplify_network, shorten_waits, &Shrinker::reset_world_options,
                &Shrinker::simplify_clients);
     return minimize_single_steps();
+  }
+
+  ShrinkResult shrink_server_faults() {
+    run_passes(end_early, lose_all_unsynced_data);
+    drop_steps(1);
+    run_passes(reduce_workload, &Shrinker::drop_nodes, shorten_waits, simplify_network,
+               &Shrinker::reset_world_options, lose_all_unsynced_data);
+    ShrinkResult result = minimize_single_steps();
+    run_passes(merge_simultaneous_steps);
+    result.recording = *best_;
+    return result;
   }
 
   /// Adopts `candidate` if it is set and reproduces the failure.

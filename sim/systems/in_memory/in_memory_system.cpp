@@ -55,8 +55,12 @@ std::optional<std::string> InMemoryWorlds::unsupported_option(const WorldOptions
     return fmt::format("Raft-only nodes cannot replicate {}: that needs full nodes",
                        service.name());
   }
+  return first_restricted_option(options);
+}
+
+std::optional<std::string> first_restricted_option(const WorldOptions& options) {
   WorldOptions supported = options;
-  restrict_options(supported);
+  options.system->worlds->restrict_options(supported);
   std::string key = options.versions.empty() ? "" : "versions";
   for (const StartingLog& start : options.start) {
     if (!start.members.empty()) key = "start.members";

@@ -7,6 +7,9 @@
 
 namespace snowflk::sim {
 
+/// An error message if the system's restrict_options() would change an option.
+std::optional<std::string> first_restricted_option(const WorldOptions& options);
+
 class InMemoryNodes : public NodeFactory {
  public:
   [[nodiscard]] std::optional<std::string> settings_error(

@@ -103,33 +103,46 @@ bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
   return true;
 }
 
+constexpr std::size_t kFinalKeysMax = 8;
+
+std::set<std::string> keys_to_probe(const World& world) {
+  std::set<std::string> keys;
+  for (const Operation& operation : world.history().operations()) {
+    if (keys.size() < kFinalKeysMax) keys.emplace(world.history().word(operation, 1));
+  }
+  if (keys.empty()) keys.emplace(world.system().traits.needs_integers ? "1" : "k0");
+  return keys;
+}
+
 }  // namespace
 
-bool check_store_liveness(RunState& run, VirtualTime limit) {
-  constexpr std::size_t kFinalKeysMax = 8;
+FinalProbes probe_reads_and_writes(RunState& run, VirtualTime limit) {
   minimize_latency(run.change());
   run.change().limit_operations(0);
-  std::set<std::string> keys;
-  for (const Operation& operation : run.world.history().operations()) {
-    if (keys.size() < kFinalKeysMax) keys.emplace(run.world.history().word(operation, 1));
-  }
-  if (keys.empty()) keys.emplace(run.world.system().traits.needs_integers ? "1" : "k0");
+  const std::set<std::string> keys = keys_to_probe(run.world);
   bool all_were_read = true;
   for (const bool is_write : {false, true}) {
     const auto kind = is_write ? stores::Operation::write : stores::Operation::read;
     for (const std::string& key : keys) {
       if (FinalOperation{run, limit, key, kind}.retry_until_served()) continue;
       // If the liveness violation is waived, keep reading the other keys to detect lost writes.
-      if (is_write || key == *keys.rbegin() || !run.apply_waiver()) return false;
+      if (is_write || key == *keys.rbegin() || !run.apply_waiver()) return FinalProbes::failed;
       all_were_read = false;
       limit = run.world.now() + run.world.options().converge_within / i64{kFinalKeysMax};
     }
-    if (!all_were_read) return true;
+    if (!all_were_read) return FinalProbes::waived;
   }
+  return FinalProbes::served;
+}
+
+bool check_store_liveness(RunState& run, VirtualTime limit) {
+  const std::string first_key = *keys_to_probe(run.world).begin();
+  const FinalProbes probes = probe_reads_and_writes(run, limit);
+  if (probes != FinalProbes::served) return probes == FinalProbes::waived;
   for (const NodeId node : run.world.nodes()) {
     if (!recovers_in_time(run, node, limit)) return false;
   }
-  if (!serves_cas(run, *keys.begin())) return false;
+  if (!serves_cas(run, first_key)) return false;
   run.checks->checked().note("convergence");
   run.narrate("the store has served a read and a write of each probed key");
   return true;

@@ -37,6 +37,11 @@ Finding check_store_linearizability(const History& history, CheckedProperties& c
 
 namespace snowflk::sim::scenario {
 
+enum class FinalProbes : u8 { served, waived, failed };
+
+/// Reads each key, up to eight, and then writes it. Each is retried until some node serves it.
+FinalProbes probe_reads_and_writes(RunState& run, VirtualTime limit);
+
 /// Runs this liveness check. Returns false on a violation.
 bool check_store_liveness(RunState& run, VirtualTime limit);
 

@@ -116,6 +116,9 @@ ParseStatus set_event_value(const Edn& value, ParsedEvent& event, HistoryEvents&
 /// Adds the event {:process ...}, or returns an error message.
 ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events);
 
+/// Adds the event on one line of NDJSON or EDN. A blank line has none.
+ParseStatus add_event_line(std::string_view line, u64 line_number, HistoryEvents& events);
+
 // The following functions require line endings normalized to '\n'.
 std::expected<History, InputError> read_json(std::string_view text, ReadDiagnostics& diagnostics);
 std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnostics& diagnostics);

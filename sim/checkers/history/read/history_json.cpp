@@ -401,6 +401,20 @@ std::expected<History, InputError> read_array(std::string_view text, ReadDiagnos
 
 }  // namespace
 
+ParseStatus add_event_line(std::string_view line, u64 line_number, HistoryEvents& events) {
+  line.remove_prefix(std::min(line.find_first_not_of(" \t\r"), line.size()));
+  if (line.empty()) return {};
+  if (line.starts_with("{:")) {
+    auto event = EdnReader{line}.next();
+    if (!event) return std::unexpected(event.error().what);
+    event->line = line_number;
+    return add_edn_event(*event, events);
+  }
+  const auto json = parse_exact_json(line);
+  if (!json) return std::unexpected(json_error_text(json.error(), "a JSON object"));
+  return add_event(*json, line_number, line_number, events);
+}
+
 std::expected<History, InputError> read_json(std::string_view text, ReadDiagnostics& diagnostics) {
   const std::size_t begin = text.find_first_not_of(" \t\r\n");
   if (begin != std::string_view::npos && text[begin] == '[') return read_array(text, diagnostics);

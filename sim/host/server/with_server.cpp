@@ -1,0 +1,94 @@
+#include "sim/host/server/with_server.hpp"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/parse.hpp"
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/supervisor/supervisor.hpp"
+#include "sim/systems/server/server_program.hpp"
+#include "sim/systems/server/server_system.hpp"
+
+namespace snowflk::host {
+namespace {
+
+/// A variable that differs between two shells would make a replay differ. So the programs get only
+/// those that say where things are installed.
+std::vector<std::string> server_environment() {
+  std::vector<std::string> variables{
+      "USER=snowflk",
+      "LOGNAME=snowflk",
+      "LANG=C.UTF-8",
+      "TZ=UTC",
+      "TERM=dumb",
+      "NO_COLOR=1",
+      "PYTHONDONTWRITEBYTECODE=1",
+      "ASAN_OPTIONS=detect_leaks=0:verify_asan_link_order=0",  // LeakSanitizer needs ptrace.
+      "OPENSSL_ia32cap=~0x4000000000000000:~0x40000"};         // It must not use RDRAND and RDSEED.
+  for (const std::string_view name :
+       {"PATH", "HOME", "LD_LIBRARY_PATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "PYTHONPATH"}) {
+    const char* const inherited = std::getenv(
+        std::string{name}.c_str());  // NOLINT(concurrency-mt-unsafe): no other thread runs yet.
+    std::string value = inherited == nullptr ? "" : inherited;
+    // `python3 -m` lists its directory to find a module, and that of a server is empty.
+    if (name == "PYTHONPATH")
+      value += (value.empty() ? "" : ":") + std::filesystem::current_path().string();
+    if (!value.empty()) variables.push_back(fmt::format("{}={}", name, value));
+  }
+  return variables;
+}
+
+OrExit<void> read_client(const std::string& client, sim::ServerProgram& program) {
+  constexpr std::string_view kRespPrefix = "resp:";
+  if (client.empty())
+    return usage_error("--server needs --client: resp:PORT, or the command of your own client");
+  if (client != "resp" && !client.starts_with(kRespPrefix)) {
+    program.client_command = client;
+    return {};
+  }
+  const auto port =
+      parse_number(std::string_view{client}.substr(std::min(client.size(), kRespPrefix.size())));
+  if (!port || *port == 0 || *port > UINT16_MAX) {
+    return usage_error("--client: expected a port from 1 to 65535, as in resp:6379, found '{}'",
+                       sim::printable(client, 60));
+  }
+  program.resp_port = static_cast<u16>(*port);
+  return {};
+}
+
+}  // namespace
+
+Exit run_with_server(const Target& target, ProgramOptions& options, const Action& action) {
+  auto words = prepare_program_options(target, options, sim::kServerFaultNames);
+  if (!words) return words.error();
+  sim::ServerProgram program{.server_command = options.command,
+                             .client_command = {},
+                             .environment = server_environment(),
+                             .faults = {},
+                             .has_strict_disks = options.disk == "strict",
+                             .cpu_time_max = options.timeout,
+                             .start_supervisor = supervisor::start_supervisor};
+  if (const auto has_client = read_client(options.client, program); !has_client)
+    return has_client.error();
+  words->insert(words->begin() + 2, {"--client", options.client});
+  if (program.has_strict_disks) words->insert(words->end(), {"--disk", options.disk});
+  for (std::size_t at = 0; const std::string_view name : sim::kServerFaultNames) {
+    const bool is_wanted =
+        at++ < sim::kDefaultServerFaultCount || std::ranges::count(options.added_faults, name) != 0;
+    if (is_wanted && std::ranges::count(options.removed_faults, name) == 0)
+      program.faults.push_back(name);
+  }
+  const AnyProtocol code{.name = "the server",
+                         .messages = {},
+                         .command = options.command,
+                         .system = &sim::server_system(),
+                         .server = &program};
+  const UserCodeGuard guard{code, *std::move(words)};
+  return action(guard.target());
+}
+
+}  // namespace snowflk::host
