@@ -2,7 +2,7 @@
 #include <sys/epoll.h>
 #include <sys/signalfd.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

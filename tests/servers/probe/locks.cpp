@@ -1,7 +1,7 @@
 // Locks on whole files and on ranges.
 #include <sys/file.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

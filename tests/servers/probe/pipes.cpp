@@ -1,5 +1,5 @@
 // Anonymous and named pipes.
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

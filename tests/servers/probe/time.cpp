@@ -4,7 +4,7 @@
 #include <sys/timerfd.h>
 #include <sys/times.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

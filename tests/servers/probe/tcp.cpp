@@ -5,7 +5,7 @@
 #include <sys/resource.h>
 #include <sys/sendfile.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -5,7 +5,7 @@
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -5,8 +5,8 @@
 // - calls that fail as in an old kernel or a container (clone3, statx, splice, extended attributes,
 //   inotify, io_uring and so on), and sendfile() between regular files;
 // - IPv6, UDP, netlink and TIME_WAIT;
-// - the one user with id 1000, job control, standard output being a terminal, and the files in
-// /proc;
+// - the one user with id 1000, job control, standard output being a terminal, and the files of
+//   /proc;
 // - sleeps that last longer than asked, and holes that SEEK_HOLE does not report.
 #include <sys/resource.h>
 
@@ -14,7 +14,7 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -3,7 +3,7 @@
 #include <sys/eventfd.h>
 #include <sys/select.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

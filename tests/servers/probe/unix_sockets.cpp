@@ -1,7 +1,7 @@
 // Unix sockets of all three kinds, their names, and passing descriptors.
 #include <sys/un.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

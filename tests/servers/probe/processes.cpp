@@ -7,7 +7,7 @@
 
 #include <filesystem>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

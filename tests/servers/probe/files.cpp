@@ -6,7 +6,7 @@
 #include <sys/uio.h>
 #include <utime.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -1,7 +1,7 @@
 // Mappings of files and of shared memory, and the heap.
 #include <sys/mman.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -6,7 +6,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {

@@ -4,7 +4,7 @@
 #include <sys/sysmacros.h>
 #include <termios.h>
 
-#include "probe.hpp"
+#include "tests/servers/probe/probe.hpp"
 
 namespace probe {
 namespace {
