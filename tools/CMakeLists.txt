@@ -25,6 +25,7 @@ snowflk_embed(snowflk_cli tlc_module tlc/snowflk_trace.tla)
 snowflk_embed(snowflk_cli tlc_settings tlc/snowflk_trace.cfg)
 snowflk_embed(snowflk_cli project_files ${PROJECT_SOURCE_DIR}/examples/new
   python/README.md python/my_raft.py python/snowflk_node.py solved/my_raft.py
+  server/README.md server/history.py server/server.py server/workload.py
   go/README.md go/go.mod go/my_raft.go go/snowflk_node.go
   rust/README.md rust/Cargo.toml rust/src/main.rs rust/src/snowflk_node.rs
   store/python/README.md store/python/my_store.py store/python/snowflk_store.py

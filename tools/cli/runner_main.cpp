@@ -2,6 +2,7 @@
 // whole command, so tools/snowflk uses it for these subcommands. It is not installed.
 #include "sim/host/base/output.hpp"
 #include "sim/host/maelstrom/with_maelstrom.hpp"
+#include "sim/host/server/with_server.hpp"
 #include "tools/cli/base/command_line.hpp"
 #include "tools/cli/base/example_raft.hpp"
 
@@ -12,6 +13,10 @@ snowflk::host::Exit snowflk::host::run_with_program(const Target&, ProgramOption
 snowflk::host::Exit snowflk::host::run_with_maelstrom(const Target&, ProgramOptions&,
                                                       const Action&) {
   return fail_with("--maelstrom needs the full executable: tools/build snowflk");
+}
+
+snowflk::host::Exit snowflk::host::run_with_server(const Target&, ProgramOptions&, const Action&) {
+  return fail_with("--server needs the full executable: tools/build snowflk");
 }
 
 snowflk::host::Exit snowflk::host::cli::run_with_example_raft(const Target&, const Action&) {

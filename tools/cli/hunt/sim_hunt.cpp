@@ -161,8 +161,9 @@ Exit run(const Target& target, const HuntArguments& arguments) {
 void add_sim_hunt(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("hunt", "Run a coverage-guided search for bugs");
   const auto arguments = std::make_shared<HuntArguments>();
-  command->add_option("--budget", arguments->budget,
-                      "Search for this time, such as 10m [30s, or 2m with --maelstrom]");
+  command->add_option(
+      "--budget", arguments->budget,
+      "Search for this time, such as 10m [30s, or 2m with --maelstrom or --server]");
   command
       ->add_option("--runs", arguments->runs,
                    "Run this many worlds instead of using a time limit; the result is reproducible")

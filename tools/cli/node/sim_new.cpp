@@ -20,6 +20,7 @@ struct NewProjectArguments {
   std::string directory;
   std::string kind = "raft";
   bool solved = false;
+  bool has_directory = false;
 };
 
 /// The template files to write, keyed by destination path.
@@ -33,12 +34,25 @@ std::map<std::filesystem::path, std::string_view> project_template_files(
     }
   };
   const std::string template_prefix = arguments.kind == "raft" ? "" : arguments.kind + '/';
-  add(template_prefix + arguments.language + '/');
+  add(arguments.kind == "server" ? template_prefix : template_prefix + arguments.language + '/');
   if (arguments.solved) add(template_prefix + "solved/");
   return files;
 }
 
-Exit write_project(const NewProjectArguments& arguments) {
+Exit write_project(const NewProjectArguments& given) {
+  NewProjectArguments arguments = given;
+  // The starter for a server has only one language, so that may be left out.
+  if (arguments.kind == "server" && !arguments.has_directory)
+    arguments.directory = std::exchange(arguments.language, "python");
+  if (arguments.language != "python" && arguments.language != "go" &&
+      arguments.language != "rust") {
+    return fail_with("LANGUAGE: expected python, go or rust");
+  }
+  if (arguments.kind != "server" && !arguments.has_directory) return fail_with("DIR is required");
+  if (arguments.kind == "server" && (arguments.language != "python" || arguments.solved)) {
+    return fail_with(
+        "--kind server: there is one starter, in python; the server itself may be in any language");
+  }
   if (arguments.directory.empty()) return fail_with("DIR: the value is empty");
   if (arguments.kind == "rpc-raft" && arguments.language != "go") {
     return fail_with("--kind rpc-raft: the harness exists only for go");
@@ -66,19 +80,21 @@ Exit write_project(const NewProjectArguments& arguments) {
 }  // namespace
 
 void add_sim_new(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand("new", "Create a starter project for your own Raft or store");
+  auto* command =
+      sim.add_subcommand("new", "Create a starter project for your own Raft, store or server");
   const auto arguments = std::make_shared<NewProjectArguments>();
-  command->add_option("LANGUAGE", arguments->language, "python, go or rust")
-      ->required()
-      ->check(CLI::IsMember({"python", "go", "rust"}));
-  command->add_option("DIR", arguments->directory, "The project directory; no file is overwritten")
+  command
+      ->add_option("LANGUAGE", arguments->language, "python, go or rust; --kind server needs none")
       ->required();
+  command->add_option("DIR", arguments->directory, "The project directory; no file is overwritten")
+      ->each([arguments](const auto&) { arguments->has_directory = true; });
   command
       ->add_option(
           "--kind", arguments->kind,
           "raft: the simulator checks its log; store: any protocol, checked by its replies; "
-          "rpc-raft: a harness for a Go Raft with blocking calls, as in MIT 6.5840 [raft]")
-      ->check(CLI::IsMember({"raft", "store", "rpc-raft"}));
+          "rpc-raft: a harness for a Go Raft with blocking calls, as in MIT 6.5840; server: an "
+          "unmodified server with sockets and files, and its client [raft]")
+      ->check(CLI::IsMember({"raft", "store", "rpc-raft", "server"}));
   command->add_flag(
       "--solved", arguments->solved,
       "For python: write a complete Raft or three stores, with bugs that can be switched on");

@@ -72,6 +72,26 @@ std::string format_world_at_event(const sim::timeline::WorldAtEvent& world_at_ev
          sim::timeline::print(summary);
 }
 
+/// Shows what the threads of supervised programs wait for, and saves the files that the user wants.
+std::string inspect_programs(sim::World& world, const ReplayArguments& replay_options) {
+  if (world.cosimulation() == nullptr) return {};
+  std::string text;
+  const auto inspect = [&](sim::Inspection what, const std::string& directory) {
+    for (const NodeId node : world.nodes()) {
+      for (const std::string& line :
+           sim::printable_lines(world.cosimulation()->inspect(world, node, what, directory))) {
+        text += fmt::format("n{}: {}\n", node.value, line);
+      }
+    }
+  };
+  inspect(sim::Inspection::threads, {});
+  if (!replay_options.files_directory.empty())
+    inspect(sim::Inspection::files, replay_options.files_directory);
+  if (!replay_options.cores_directory.empty())
+    inspect(sim::Inspection::core_dumps, replay_options.cores_directory);
+  return text;
+}
+
 struct EventNavigator {
   const Timeline* timeline;
   const ReplayArguments* replay_options;
@@ -89,7 +109,7 @@ struct EventNavigator {
       print_error(event.error());
       return false;
     }
-    const auto world_at_event = timeline->at(*event);
+    auto world_at_event = timeline->at(*event);
     if (!world_at_event) {
       print_error(world_at_event.error());
       diverged = true;
@@ -101,6 +121,8 @@ struct EventNavigator {
       print_error(fmt::format("{} is the last event: the run has none after it", current_event));
     }
     out->write(format_world_at_event(*world_at_event, *replay_options));
+    const std::string programs = inspect_programs(world_at_event->world, *replay_options);
+    if (!replay_options->json) out->write(programs);
     const auto elapsed = std::chrono::steady_clock::now() - begin;
     slowest_seek =
         std::max(slowest_seek, std::chrono::duration_cast<std::chrono::microseconds>(elapsed));

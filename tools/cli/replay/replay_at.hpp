@@ -20,6 +20,8 @@ struct ReplayArguments {
   std::string chain;
   std::string window;
   std::string page;
+  std::string files_directory;
+  std::string cores_directory;
   std::vector<std::string> at;  // "4711", "1.203s"
   bool walk = false;            // read the events to show from standard input
   bool state = false;           // print every part of the state instead of a summary

@@ -1,5 +1,6 @@
 // `snowflk sim replay`: repeats a recorded run and compares it line by line. It can also show the
 // world at any event of a run, or write a chain file of it.
+#include <filesystem>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -12,6 +13,7 @@
 #include "sim/host/base/target.hpp"
 #include "sim/host/run/bundled_scenarios.hpp"
 #include "sim/host/run/load_scenario.hpp"
+#include "sim/host/run/outside_files.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/host/run/run_seed.hpp"
 #include "sim/report/chain/read/compare.hpp"
@@ -216,7 +218,12 @@ Exit replay(const Target& target, const std::string& file, bool json) {
   }
   TraceComparer comparer{rest};
   const CompletedRun run = run_with_crash_guard(*loaded, identity->seed, &comparer);
-  const std::string difference = trace_difference(target, *identity, comparer, run);
+  std::string difference = trace_difference(target, *identity, comparer, run);
+  if (!difference.empty() && text->size() > 1) {
+    const auto footer = std::string_view{*text}.substr(text->rfind('\n', text->size() - 2) + 1);
+    difference =
+        describe_changed_inputs(target, sim::trace_file::parse_inputs(footer)) + difference;
+  }
   return report_replay(file, *loaded, *identity, run, difference, json);
 }
 
@@ -265,7 +272,26 @@ Exit write_files(const Target& target, const ReplayArguments& replay_options) {
   return report_single_run(loaded_run->loaded, run, false, out);
 }
 
+std::optional<std::string> inspection_error(const Target& target,
+                                            const ReplayArguments& replay_options) {
+  for (const std::string* directory :
+       {&replay_options.files_directory, &replay_options.cores_directory}) {
+    if (directory->empty()) continue;
+    if (target.user_code == nullptr || target.user_code->server == nullptr ||
+        replay_options.at.size() != 1 || replay_options.walk) {
+      return "--save-files and --dump-cores need --server, and exactly one --at";
+    }
+    std::error_code error;
+    if (std::filesystem::exists(*directory, error) &&
+        !std::filesystem::is_empty(*directory, error)) {
+      return *directory + " exists and is not empty, so nothing was written";
+    }
+  }
+  return std::nullopt;
+}
+
 Exit run(const Target& target, const ReplayArguments& replay_options) {
+  if (const auto error = inspection_error(target, replay_options)) return fail_with(*error);
   if (is_journal(replay_options.file)) {
     if (replay_options.seed.empty() && replay_options.chain.empty()) {
       return replay_journal(target, replay_options);
@@ -308,6 +334,12 @@ void add_sim_replay(CLI::App& sim, Action& action) {
                     "time, +1, -10, or q to quit");
   auto* state = command->add_flag("--state", arguments->state,
                                   "With --at or --walk: show every part of the state by name");
+  command->add_option(
+      "--save-files", arguments->files_directory,
+      "For --server, with one --at: copy the servers' files into this new directory");
+  command->add_option(
+      "--dump-cores", arguments->cores_directory,
+      "For --server, with one --at: write a core file of each process into this new directory");
   command->add_option("--seed", arguments->seed, "The seed, if FILE is a scenario");
   auto* chain = command->add_option(
       "--chain", arguments->chain,

@@ -1,4 +1,5 @@
-// The options for testing other nodes: --node, --maelstrom, their settings, and --example-raft.
+// The options for testing other nodes: --node, --maelstrom, --server, their settings, and
+// --example-raft.
 #include <cstdlib>
 #include <memory>
 
@@ -6,6 +7,7 @@
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/maelstrom/with_maelstrom.hpp"
+#include "sim/host/server/with_server.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/example_raft.hpp"
 
@@ -24,31 +26,53 @@ ActionMiddleware add_node_options(CLI::App& command) {
   auto* maelstrom = add_program("--maelstrom",
                                 "Test the unmodified Maelstrom lin-kv node that this shell command "
                                 "or .wasm file runs; see docs/test/YOUR_SYSTEM.md");
-  maelstrom->excludes(node)->each([arguments](const auto&) { arguments->is_maelstrom = true; });
+  maelstrom->excludes(node)->each([arguments](const auto&) { arguments->flag = "--maelstrom"; });
+  auto* server =
+      add_program("--server",
+                  "Test the unmodified server that this shell command runs, with "
+                  "placeholders such as {id}, {ip} and {peers}; see docs/test/SERVERS.md");
+  server->excludes(node, maelstrom)->each([arguments](const auto&) {
+    arguments->flag = "--server";
+  });
+  command
+      .add_option("--client", arguments->client,
+                  "For --server: resp:PORT, or a shell command that prints a history")
+      ->needs(server);
+  command
+      .add_option(
+          "--disk", arguments->disk,
+          "For --server: what a power cut keeps, as on ext4 or only as POSIX promises [ext4]")
+      ->check(CLI::IsMember({"ext4", "strict"}))
+      ->needs(server);
   const auto add_faults = [&](const char* flag, std::vector<std::string>& names, const char* help) {
-    command.add_option(flag, names, help)
-        ->delimiter(',')
-        ->allow_extra_args(false)
-        ->needs(maelstrom);
+    command.add_option(flag, names, help)->delimiter(',')->allow_extra_args(false);
   };
   add_faults("--faults", arguments->added_faults,
-             "For --maelstrom, add these faults to the defaults: duplicates, drift, restarts");
+             "Add these faults to the defaults. For --maelstrom: duplicates, drift, restarts. For "
+             "--server: clocks, disk-errors, disk-full");
   add_faults("--no-faults", arguments->removed_faults,
-             "For --maelstrom, remove these default faults: pauses, crashes, restarts");
+             "Remove these default faults. For --maelstrom: pauses, crashes, restarts. For "
+             "--server: partitions, resets, kills, power-cuts, stops, pauses, stalls");
   command.add_option("--node-timeout", arguments->timeout_text,
-                     "The timeout for each reply of the --node or --maelstrom program [10s]");
-  command.add_flag("--process-per-start", arguments->process_per_start,
-                   "Start the --node or --maelstrom program from scratch each time a node starts");
+                     "The timeout for each reply of the --node or --maelstrom program, or for "
+                     "computing without a system call in a --server [10s]");
+  command
+      .add_flag("--process-per-start", arguments->process_per_start,
+                "Start the --node or --maelstrom program from scratch each time a node starts")
+      ->excludes(server);
   const auto example = std::make_shared<std::string>();  // "true" if the flag has no value
   command
       .add_flag(kExampleRaftFlag, *example,
                 "Test the playground's example Raft; --example-raft=NAME or $MISTAKE enables a bug")
-      ->excludes(node, maelstrom);
+      ->excludes(node, maelstrom, server);
   return [arguments, example](const Target& target, const Action& action) {
-    if (!arguments->command.empty()) {
-      return (arguments->is_maelstrom ? run_with_maelstrom : run_with_program)(target, *arguments,
-                                                                               action);
+    if (arguments->flag == "--server") return run_with_server(target, *arguments, action);
+    if (arguments->flag == "--maelstrom") return run_with_maelstrom(target, *arguments, action);
+    if (!arguments->added_faults.empty() || !arguments->removed_faults.empty()) {
+      return fail_with(std::string{arguments->added_faults.empty() ? "--no-faults" : "--faults"} +
+                       " requires --maelstrom or --server");
     }
+    if (!arguments->command.empty()) return run_with_program(target, *arguments, action);
     if (arguments->process_per_start || !arguments->timeout_text.empty()) {
       return fail_with(
           std::string{arguments->process_per_start ? "--process-per-start" : "--node-timeout"} +
