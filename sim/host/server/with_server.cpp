@@ -12,6 +12,7 @@
 #include "sim/host/supervisor/supervisor.hpp"
 #include "sim/systems/server/server_program.hpp"
 #include "sim/systems/server/server_system.hpp"
+#include "snowflk/protocol.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -31,12 +32,13 @@ std::vector<std::string> server_environment() {
       "OPENSSL_ia32cap=~0x4000000000000000:~0x40000"};         // It must not use RDRAND and RDSEED.
   for (const std::string_view name :
        {"PATH", "HOME", "LD_LIBRARY_PATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "PYTHONPATH"}) {
-    const char* const inherited = std::getenv(
-        std::string{name}.c_str());  // NOLINT(concurrency-mt-unsafe): no other thread runs yet.
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
+    const char* const inherited = std::getenv(std::string{name}.c_str());
     std::string value = inherited == nullptr ? "" : inherited;
     // `python3 -m` lists its directory to find a module, and that of a server is empty.
-    if (name == "PYTHONPATH")
+    if (name == "PYTHONPATH") {
       value += (value.empty() ? "" : ":") + std::filesystem::current_path().string();
+    }
     if (!value.empty()) variables.push_back(fmt::format("{}={}", name, value));
   }
   return variables;
@@ -44,8 +46,9 @@ std::vector<std::string> server_environment() {
 
 OrExit<void> read_client(const std::string& client, sim::ServerProgram& program) {
   constexpr std::string_view kRespPrefix = "resp:";
-  if (client.empty())
+  if (client.empty()) {
     return usage_error("--server needs --client: resp:PORT, or the command of your own client");
+  }
   if (client != "resp" && !client.starts_with(kRespPrefix)) {
     program.client_command = client;
     return {};
@@ -72,15 +75,17 @@ Exit run_with_server(const Target& target, ProgramOptions& options, const Action
                              .has_strict_disks = options.disk == "strict",
                              .cpu_time_max = options.timeout,
                              .start_supervisor = supervisor::start_supervisor};
-  if (const auto has_client = read_client(options.client, program); !has_client)
+  if (const auto has_client = read_client(options.client, program); !has_client) {
     return has_client.error();
+  }
   words->insert(words->begin() + 2, {"--client", options.client});
   if (program.has_strict_disks) words->insert(words->end(), {"--disk", options.disk});
   for (std::size_t at = 0; const std::string_view name : sim::kServerFaultNames) {
     const bool is_wanted =
         at++ < sim::kDefaultServerFaultCount || std::ranges::count(options.added_faults, name) != 0;
-    if (is_wanted && std::ranges::count(options.removed_faults, name) == 0)
+    if (is_wanted && std::ranges::count(options.removed_faults, name) == 0) {
       program.faults.push_back(name);
+    }
   }
   const AnyProtocol code{.name = "the server",
                          .messages = {},

@@ -56,8 +56,9 @@ void detach(int channel) {
   os::close_files_from(kChannel + 1);
   for (const int descriptor : {STDERR_FILENO, kChannel}) ::fcntl(descriptor, F_SETFD, FD_CLOEXEC);
   // These only keep their numbers occupied.
-  for (const int descriptor : {STDIN_FILENO, STDOUT_FILENO, kSharedFile})
+  for (const int descriptor : {STDIN_FILENO, STDOUT_FILENO, kSharedFile}) {
     ::dup3(kChannel, descriptor, O_CLOEXEC);
+  }
 }
 
 [[noreturn]] void serve_requests(const sim::server::Setup& setup) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/base/record.hpp"
@@ -17,7 +18,7 @@ class PrintedHistory {
  public:
   PrintedHistory() = default;
   PrintedHistory(const PrintedHistory& other) {
-    for (const std::string& line : other.lines_) static_cast<void>(parse(line));
+    for (const std::string& line : other.lines_) std::ignore = parse(line);
     pending_ = other.pending_;
   }
   PrintedHistory& operator=(const PrintedHistory&) = delete;

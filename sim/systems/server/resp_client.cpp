@@ -61,8 +61,9 @@ std::string RespClient::encode(const World& world, const RequestArrived& request
   world.history().words(world.history().operation(request.operation), words);
   connections_[request.connection].requests.push_back({request.request, words[0] == "GET"});
   std::string bytes = fmt::format("*{}\r\n", words.size());
-  for (const std::string_view word : words)
+  for (const std::string_view word : words) {
     bytes += fmt::format("${}\r\n{}\r\n", word.size(), word);
+  }
   return bytes;
 }
 
@@ -72,15 +73,17 @@ std::optional<std::string> RespClient::receive(World& world, u64 connection,
   if (found == connections_.end()) return std::nullopt;
   auto& [requests, unparsed] = found->second;
   for (unparsed += bytes; !unparsed.empty(); requests.pop_front()) {
-    if (requests.empty())
+    if (requests.empty()) {
       return fmt::format("sends \"{}\", although no request awaits a reply",
                          printable(unparsed, 80));
+    }
     std::vector<std::byte> reply;
     const auto length =
         translate_reply(unparsed, requests.front().is_read, machine::ReplyWriter{reply});
-    if (!length)
+    if (!length) {
       return fmt::format("sends \"{}\", which is no RESP reply to a GET or SET",
                          printable(unparsed, 80));
+    }
     if (*length == 0) break;
     answer(world, connection, requests.front().number, reply);
     unparsed.erase(0, *length);

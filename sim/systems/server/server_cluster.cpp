@@ -63,8 +63,9 @@ std::string describe_exit(const std::string& name, u64 wait_status) {
       {9, "SIGKILL"}, {11, "SIGSEGV"}, {13, "SIGPIPE"}, {15, "SIGTERM"}};
   const auto signal = kSignalNames.find(wait_status);
   const std::string subject = name == "sh" ? "its command" : printable(name);
-  if (signal != kSignalNames.end())
+  if (signal != kSignalNames.end()) {
     return fmt::format("{} is killed by {}", subject, signal->second);
+  }
   if (wait_status % 256 != 0) return fmt::format("{} is killed by signal {}", subject, wait_status);
   return fmt::format("{} exits with status {}", subject, wait_status / 256);
 }
@@ -93,8 +94,9 @@ Response ServerCluster::exchange(const World& world, VirtualTime limit) {
   request.machines.emplace_back().wall_offset = milliseconds(kWorldEpochMs);
   for (const Host& host : world.supervisor().hosts()) {
     request.machines.push_back(conditions_of(world, host));
-    if (host.clients_partitioned)
+    if (host.clients_partitioned) {
       request.machines[kClientMachine].dropped_links |= 1U << host.id.value;
+    }
     if (host.disk.is_full()) machines_[host.id.value].has_seen_disk_fault = true;
   }
   return session_.exchange(std::move(request));
@@ -122,9 +124,10 @@ Command ServerCluster::start_command(const World& world, u32 machine) const {
        {"SIM_ID={id}", "SIM_IP={ip}", "SIM_PEERS={peers}", "SIM_START={start}"}) {
     command.words.push_back(expand_placeholders(variable, placement));
   }
-  if (is_client)
+  if (is_client) {
     command.words.push_back(
         fmt::format("SIM_CLIENTS={}", std::max(world.options().workload.clients, 1U)));
+  }
   return command;
 }
 
@@ -145,8 +148,9 @@ u64 ServerCluster::observe(World& world, const StepRecord& record) {
                              static_cast<u64>(crash.unsynced)});
       },
       [&](const ScriptedInputInjected&) {
-        if (!std::exchange(machines_[machine].is_stopping, true))
+        if (!std::exchange(machines_[machine].is_stopping, true)) {
           commands_.push_back({Command::Kind::stop, machine});
+        }
       },
       [&](const RequestArrived& request) {
         commands_.push_back({Command::Kind::send, machine, request.connection, program_->resp_port,
@@ -166,8 +170,9 @@ void ServerCluster::reset_connections(NodeId first, NodeId second) {
 }
 
 void ServerCluster::fork(u64 number) {
-  for (u32 machine = 0; machine < machines_.size(); ++machine)
+  for (u32 machine = 0; machine < machines_.size(); ++machine) {
     commands_.push_back({Command::Kind::reseed, machine, number});
+  }
 }
 
 std::string ServerCluster::inspect(World& world, NodeId node, Inspection what,

@@ -31,10 +31,12 @@ void explain_hang(RunState& run) {
     violation.details += cluster.describe_output(machine);
     const std::string threads =
         cluster.inspect(run.change(), NodeId{machine}, Inspection::threads, {});
-    if (!threads.empty())
+    if (!threads.empty()) {
       violation.details += fmt::format("the threads of {}:\n", machine_name(machine));
-    for (const std::string& line : printable_lines(threads))
+    }
+    for (const std::string& line : printable_lines(threads)) {
       violation.details += "  " + line + '\n';
+    }
   }
   violation.details += cluster.describe_circumstances();
   if (!violation.details.contains(kSpinningThreadText)) return;

@@ -33,8 +33,9 @@ std::optional<std::string> value_of(std::string_view placeholder, const Placemen
   const bool has_pattern = colon != std::string_view::npos;
   const std::string_view pattern = has_pattern ? placeholder.substr(colon + 1) : "{ip}";
   if (name == "peers" || name == "others") return list_nodes(pattern, placement, name == "peers");
-  if (name == "first" && has_pattern)
+  if (name == "first" && has_pattern) {
     return placement.start == 1 ? expand_placeholders(pattern, placement) : "";
+  }
   if (placeholder == "first") return placement.start == 1 ? "true" : "false";
   if (placeholder == "id") return std::to_string(placement.machine);
   if (placeholder == "ip") return ip_text(ip_of(placement.machine));

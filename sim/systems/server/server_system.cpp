@@ -119,15 +119,17 @@ class ServerFaults final : public FaultModel {
     using enum FaultClass;
     static constexpr auto kOwnEffects = std::to_array<FaultEffect>(
         {{stop, stop_server}, {disk_full, fill_server_disk, free_server_disk}});
-    if (kind == message_type_loss || kind == forced_leader_change || kind == targeted)
+    if (kind == message_type_loss || kind == forced_leader_change || kind == targeted) {
       return nullptr;
+    }
     const FaultEffect* const own = find_effect(kind, {kOwnEffects});
     return own != nullptr ? own : FaultModel::fault_effect(kind);
   }
   bool admit_fault(const World& world, Fault& fault) const override {
     if (fault.kind != FaultClass::crash_at_io) return true;
-    if (std::ranges::count(program_of(world.options()).faults, "power-cuts") == 0)
+    if (std::ranges::count(program_of(world.options()).faults, "power-cuts") == 0) {
       fault.crash = CrashKind::process;
+    }
     fault.length = world.options().chaos;
     fault.nth = 1 + fault.nth % 4;
     fault.before = fault.before && effect_name(fault.effect) != "reply";
@@ -151,8 +153,9 @@ class ServerChecks final : public Checks {
   // A wrong answer explains more than the hang or the exit that may follow it.
   void check_full_state(const World& world) override {
     CheckedProperties discarded_checks;
-    if (!violation() && !world.options().scope.waives("linearizability"))
+    if (!violation() && !world.options().scope.waives("linearizability")) {
       check_linearizability(world, discarded_checks);
+    }
   }
 
  protected:
@@ -164,8 +167,9 @@ class ServerChecks final : public Checks {
       warn("client_history", fmt::format("line {} of the client's history: {}", warning.line,
                                          printable(warning.what)));
     }
-    if (world.healed() && !program_of(world.options()).client_command.empty())
+    if (world.healed() && !program_of(world.options()).client_command.empty()) {
       warn_if_unread(world.history());
+    }
   }
 
  private:
@@ -181,10 +185,12 @@ class ServerChecks final : public Checks {
       const bool is_after_healing = at++ >= operations_before_healing_;
       if (operation.outcome != Outcome::ok || operation.word_count < 2) continue;
       const std::string_view name = history.word(operation, 0);
-      if (!is_after_healing && (name == "SET" || name == "APPEND" || name == "INCR"))
+      if (!is_after_healing && (name == "SET" || name == "APPEND" || name == "INCR")) {
         unread_keys.insert(history.word(operation, 1));
-      for (u32 word = 1; is_after_healing && word < operation.word_count; ++word)
+      }
+      for (u32 word = 1; is_after_healing && word < operation.word_count; ++word) {
         unread_keys.erase(history.word(operation, word));
+      }
     }
     if (unread_keys.empty()) return;
     warn("unread_keys",
@@ -226,13 +232,16 @@ class ServerScripts final : public ScriptRules {
         none,   run,    until, expect,    propose,      give_up, redraw,    isolate, cut,     heal,
         split,  bridge, ring,  jam,       stream_down,  crash,   power_cut, stop,    restart, pause,
         resume, drift,  jump,  hold_disk, release_disk, fail,    fill,      free,    chaos};
-    if (std::ranges::count(kVerbs, step.verb) == 0)
+    if (std::ranges::count(kVerbs, step.verb) == 0) {
       return fmt::format("\"{}\" does not apply to a server", name_of(step.verb));
-    if (step.verb == until && step.args<scenario::ConditionArgs>().keyword == "leader")
+    }
+    if (step.verb == until && step.args<scenario::ConditionArgs>().keyword == "leader") {
       return "the simulator does not know the leader of a server";
+    }
     if (step.verb != propose) return {};
-    if (user_code->server->resp_port == 0)
+    if (user_code->server->resp_port == 0) {
       return "\"propose\" needs the built-in client: --client resp:PORT";
+    }
     const auto words = step.args<scenario::RequestArgs>().words();
     const bool is_known =
         (words.size() == 2 && words[0] == "GET") || (words.size() == 3 && words[0] == "SET");
@@ -241,8 +250,9 @@ class ServerScripts final : public ScriptRules {
   [[nodiscard]] std::string unsupported_expectation(
       const scenario::ScenarioExpectation& claim) const override {
     using scenario::ExpectationKind;
-    if (claim.subject == ExpectationKind::reply || claim.subject == ExpectationKind::outcome)
+    if (claim.subject == ExpectationKind::reply || claim.subject == ExpectationKind::outcome) {
       return {};
+    }
     return fmt::format("\"{}\" does not apply to a server", name_of(claim.subject));
   }
   bool prepare_script(scenario::RunState& run) const override { return await_first_success(run); }

@@ -78,6 +78,7 @@ void descriptor_devices() {
   const int zero = open("/dev/zero", O_RDONLY);
   SNOWFLK_SHOW(take(null));
   SNOWFLK_SHOW(put(null, "abc"));
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): a failed open() shows in the output.
   SNOWFLK_SHOW(lseek(null, 5, SEEK_SET));
   SNOWFLK_SHOW(events(null));
   SNOWFLK_SHOW(fsync(null));

@@ -8,6 +8,7 @@
 
 #include "tests/servers/probe/probe.hpp"
 
+// NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): a failed call shows in the output.
 namespace probe {
 namespace {
 
@@ -227,3 +228,4 @@ Cases file_cases() {
 }
 
 }  // namespace probe
+// NOLINTEND(clang-analyzer-unix.StdCLibraryFunctions)

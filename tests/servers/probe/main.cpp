@@ -34,6 +34,7 @@ void isolate_case(int output) {
   constexpr rlimit kNoCoreFile{};
   setpgid(0, 0);
   dup2(output, STDOUT_FILENO);
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dup2() fails harmlessly on -1.
   dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
   closefrom(3);
   const auto [reader, writer] = make_pipe(O_NONBLOCK);

@@ -80,6 +80,7 @@ void memory_heap() {
   // Nothing may allocate while the heap has another size than the C library thinks.
   const long start = syscall(SYS_brk, 0L);
   const long grown = syscall(SYS_brk, start + 100'000) - start;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel returns the address as a number.
   reinterpret_cast<char*>(start)[99'999] = 'x';
   const long shrunk = syscall(SYS_brk, start) - start;
   const long refused = syscall(SYS_brk, 1L << 60) - start;

@@ -284,6 +284,7 @@ inline std::string socket_error(int fd) { return error_name(option(fd, SOL_SOCKE
 inline int make_file(const char* path, std::string_view bytes = "", mode_t mode = 0644) {
   const int fd = open(path, O_RDWR | O_CREAT | O_TRUNC, mode);
   put(fd, bytes);
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): the caller gets the failed result.
   lseek(fd, 0, SEEK_SET);
   return fd;
 }

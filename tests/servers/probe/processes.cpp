@@ -63,8 +63,10 @@ void process_child_signal() {
 
 void process_vfork() {
   volatile int shared = 0;
+  // NOLINTNEXTLINE(bugprone-unsafe-functions,clang-analyzer-security.*): vfork() is under test.
   const pid_t child = vfork();
   if (child == 0) {
+    // NOLINTNEXTLINE(clang-analyzer-unix.Vfork): it shows whether the memory is shared.
     shared = 1;
     _exit(4);
   }

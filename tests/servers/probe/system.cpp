@@ -33,6 +33,7 @@ void system_user() {
   SNOWFLK_SHOW(ids[0] == getgid() && ids[1] == getegid());
   SNOWFLK_SHOW(getgroups(0, nullptr) >= 0);
   SNOWFLK_SHOW(setuid(getuid()));
+  // NOLINTNEXTLINE(clang-analyzer-security.SetgidSetuidOrder): no privileges are dropped here.
   SNOWFLK_SHOW(setgid(getgid()));
   SNOWFLK_SHOW(call(SYS_setreuid, -1, getuid()));
   SNOWFLK_SHOW(call(SYS_setregid, -1, getgid()));

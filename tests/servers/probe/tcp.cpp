@@ -7,6 +7,7 @@
 
 #include "tests/servers/probe/probe.hpp"
 
+// NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): a failed call shows in the output.
 namespace probe {
 namespace {
 
@@ -428,3 +429,4 @@ Cases tcp_cases() {
 }
 
 }  // namespace probe
+// NOLINTEND(clang-analyzer-unix.StdCLibraryFunctions)

@@ -3,6 +3,7 @@
 
 #include "tests/servers/probe/probe.hpp"
 
+// NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): a failed call shows in the output.
 namespace probe {
 namespace {
 
@@ -203,3 +204,4 @@ Cases unix_socket_cases() {
 }
 
 }  // namespace probe
+// NOLINTEND(clang-analyzer-unix.StdCLibraryFunctions)

@@ -114,8 +114,9 @@ Result acquire_lock(Thread& thread, Inode& inode, const FileLock& wanted, bool w
   std::erase_if(inode.locks, [&](const FileLock& held) {
     const bool touches =
         held.range.end == wanted.range.begin || held.range.begin == wanted.range.end;
-    if (!touches || held.owner != wanted.owner || held.is_exclusive != wanted.is_exclusive)
+    if (!touches || held.owner != wanted.owner || held.is_exclusive != wanted.is_exclusive) {
       return false;
+    }
     merged.range = {std::min(merged.range.begin, held.range.begin),
                     std::max(merged.range.end, held.range.end)};
     return true;
@@ -238,7 +239,7 @@ Result sys_ioctl(Thread& thread, int descriptor, u32 request, Address argument) 
       return std::min<Result>(count, 0);
     }
     case TIOCOUTQ:
-      require(socket != nullptr, ENOTTY);
+      if (socket == nullptr) fail(ENOTTY);
       thread.store(argument, static_cast<int>(socket->unsent_bytes()));
       return 0;
     case TCGETS:

@@ -88,8 +88,9 @@ Result sys_fallocate(Thread& thread, int descriptor, int mode, i64 offset, i64 l
     inode->data->reserve(range.end);
   }
   if ((mode & kZeroingModes) != 0) inode->data->write_zeros(range);
-  if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && range.end > inode->size())
+  if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && range.end > inode->size()) {
     thread.machine().files.resize(inode, range.end);
+  }
   return 0;
 }
 

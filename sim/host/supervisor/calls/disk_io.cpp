@@ -19,8 +19,9 @@ constexpr u32 kPhaseAfterSync = 2;
 
 bool is_stalled(Thread& thread) {
   Hardware& hardware = thread.machine().hardware;
-  if (hardware.conditions.is_disk_stalled)
+  if (hardware.conditions.is_disk_stalled) {
     hardware.condition_waiters.add(thread.shared_from_this());
+  }
   return hardware.conditions.is_disk_stalled;
 }
 
@@ -147,8 +148,9 @@ Result write_disk_file(Thread& thread, DiskFile& file, const UserBuffers& buffer
     if (!offset) file.position = start + buffers.size();
     thread.call.progress = buffers.size();
   }
-  if ((syncs || (file.flags & O_DSYNC) != 0) && sync_inodes(thread, {&file.inode, 1}) == kBlocked)
+  if ((syncs || (file.flags & O_DSYNC) != 0) && sync_inodes(thread, {&file.inode, 1}) == kBlocked) {
     return kBlocked;
+  }
   return static_cast<Result>(thread.call.progress);
 }
 

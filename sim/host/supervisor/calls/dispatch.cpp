@@ -27,8 +27,9 @@ const CallSpec* find_call(i64 number) {
 Result dispatch_call(Thread& thread) {
   const SystemCall call = cpu::without_legacy(thread.tracee.call());
   const CallSpec* const spec = find_call(call.number);
-  if (spec == nullptr)
+  if (spec == nullptr) {
     throw Limit{fmt::format("system call {} of {} is not simulated", call.number, cpu::kName)};
+  }
   try {
     return spec->handle(thread, call);
   } catch (const CallError& error) {

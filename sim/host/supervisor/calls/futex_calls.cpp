@@ -17,9 +17,10 @@ Result wait_on_futex(Thread& thread, Address address, int operation, u32 expecte
     thread.call.futex_bits = has_bits ? static_cast<u32>(sixth_argument(thread)) : UINT32_MAX;
     require(thread.call.futex_bits != 0, EINVAL);
     if (thread.load<u32>(address) != expected) return -EAGAIN;
-    if (has_bits && time)
+    if (has_bits && time) {
       thread.call.deadline =
           Deadline{Instant{time->value}, (operation & FUTEX_CLOCK_REALTIME) != 0};
+    }
     deadline_after(thread, time);
     enqueue_on_futex(thread,
                      futex_key(*thread.process, address, (operation & FUTEX_PRIVATE_FLAG) != 0));

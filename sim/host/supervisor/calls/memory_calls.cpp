@@ -49,8 +49,9 @@ Result sys_msync(Thread& thread, Address begin, u64 size, int flags) {
   for (const SharedMapping& mapping : thread.process->memory->shared_mappings) {
     if (!mapping.inode->data) continue;
     all.push_back(mapping.inode);
-    if (begin < mapping.addresses.end && mapping.addresses.begin < begin + size)
+    if (begin < mapping.addresses.end && mapping.addresses.begin < begin + size) {
       overlapping.push_back(mapping.inode);
+    }
   }
   const std::vector<InodePtr>& inodes = overlapping.empty() ? all : overlapping;
   for (const InodePtr& inode : inodes) inode->data->note_writable_mapping();
@@ -60,8 +61,9 @@ Result sys_msync(Thread& thread, Address begin, u64 size, int flags) {
 /// The kernel's heap lies at a random address, so this one is an ordinary mapping.
 Result sys_brk(Thread& thread, Address wanted) {
   Address& end = thread.process->memory->heap_end;
-  if (wanted < cpu::kHeapAddress || wanted > cpu::kHeapAddress + 16 * kMemoryBytes)
+  if (wanted < cpu::kHeapAddress || wanted > cpu::kHeapAddress + 16 * kMemoryBytes) {
     return static_cast<Result>(end);
+  }
   const Address old_top = align_up(end, kPageBytes);
   const Address new_top = align_up(wanted, kPageBytes);
   constexpr u64 kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;

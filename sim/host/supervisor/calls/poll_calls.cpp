@@ -89,8 +89,9 @@ Result select_sets(Thread& thread, int count, std::array<Address, 3> addresses, 
     for (std::size_t at = 0; at < sets[kind].size() * 64; ++at) {
       u64& word = sets[kind][at / 64];
       const u64 bit = u64{1} << at % 64;
-      if ((std::exchange(word, word & ~bit) & bit) == 0 || at >= static_cast<std::size_t>(count))
+      if ((std::exchange(word, word & ~bit) & bit) == 0 || at >= static_cast<std::size_t>(count)) {
         continue;
+      }
       const FilePtr& file =
           thread.call.polled_files.emplace_back(file_of(thread, static_cast<int>(at)));
       if ((file->events() & static_cast<u32>(kEvents[kind])) == 0) continue;
@@ -101,8 +102,9 @@ Result select_sets(Thread& thread, int count, std::array<Address, 3> addresses, 
   const Result result = ready != 0               ? ready
                         : is_interrupted(thread) ? -EINTR
                                                  : wait_for_polled_files(thread, timeout);
-  for (std::size_t kind = 0; kind < sets.size() && result >= 0; ++kind)
+  for (std::size_t kind = 0; kind < sets.size() && result >= 0; ++kind) {
     thread.store_array(addresses[kind], sets[kind]);
+  }
   return result;
 }
 

@@ -36,8 +36,9 @@ Result signal_thread(Thread& sender, int process, int target, const siginfo_t& s
   for (const auto& [id, candidate] : sender.machine().processes) {
     const auto found = std::ranges::find(candidate->threads, target, &Thread::id);
     if ((process != 0 && id != process) || found == candidate->threads.end()) continue;
-    if (signal.si_signo == SIGKILL || signal.si_signo == SIGSTOP)
+    if (signal.si_signo == SIGKILL || signal.si_signo == SIGSTOP) {
       return signal_processes(sender, id, signal);
+    }
     if (signal.si_signo != 0) send_signal(**found, signal);
     return 0;
   }
@@ -83,8 +84,9 @@ Result sys_rt_sigaction(Thread& thread, int signal, Address action) {
       action == 0 ? std::array<u64, 2>{} : thread.load<std::array<u64, 2>>(action);
   Process& process = *thread.process;
   const bool is_ignored = handler == std::bit_cast<u64>(SIG_IGN);
-  if (action != 0 && signal == SIGCHLD)
+  if (action != 0 && signal == SIGCHLD) {
     process.discards_children = is_ignored || (flags & SA_NOCLDWAIT) != 0;
+  }
   for (const ThreadPtr& other : process.threads) {
     while (is_ignored && signal > 0 && signal < NSIG && take_signal(*other, signal_bit(signal))) {
     }
@@ -145,9 +147,10 @@ class SignalFile final : public File {
 Result sys_signalfd4(Thread& thread, int descriptor, Address set, u64 size, int flags) {
   require((flags & ~(SFD_CLOEXEC | SFD_NONBLOCK)) == 0, EINVAL);
   const SignalSet wanted = load_signal_set(thread, set, size);
-  if (descriptor == -1)
+  if (descriptor == -1) {
     descriptor =
         add_descriptor(*thread.process, std::make_shared<SignalFile>(thread.machine()), flags);
+  }
   held_file<SignalFile>(thread, descriptor, EINVAL).wanted = wanted;
   thread.process->signal_waiters.notify();
   return descriptor;

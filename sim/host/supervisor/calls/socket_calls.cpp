@@ -72,9 +72,10 @@ Result sys_accept4(Thread& thread, int descriptor, Address address, Address size
   require((flags & ~kSocketFlags) == 0, EINVAL);
   require_free_descriptors(*thread.process, 1);
   const auto socket = listener.accept();
-  if (!socket)
+  if (!socket) {
     return (listener.flags & O_NONBLOCK) != 0 ? -EAGAIN
                                               : wait_for_file(thread, listener.read_timeout);
+  }
   const std::string peer = socket->peer_address();
   store_sized(thread, address, size, peer.empty() ? Endpoint{}.address() : peer);
   return add_descriptor(*thread.process, socket, flags);
@@ -154,8 +155,9 @@ Result sys_setsockopt(Thread& thread, int descriptor, int level, int name, Addre
   require(size >= (level == IPPROTO_IP ? 0 : sizeof(int)) && size <= kPageBytes, EINVAL);
   std::string value = thread.tracee.read(address, size);
   if (level == SOL_SOCKET) value = normalized_socket_option(socket, name, std::move(value));
-  if (level == IPPROTO_TCP && (name == TCP_NODELAY || name == TCP_CORK))
+  if (level == IPPROTO_TCP && (name == TCP_NODELAY || name == TCP_CORK)) {
     value = bytes_of(value_from<int>(value) != 0 ? 1 : 0);
+  }
   const bool is_count = level == IPPROTO_TCP && (name == TCP_KEEPIDLE || name == TCP_KEEPINTVL ||
                                                  name == TCP_KEEPCNT || name == TCP_SYNCNT);
   require(!is_count || (value_from<int>(value) >= 1 && value_from<int>(value) <= INT16_MAX),

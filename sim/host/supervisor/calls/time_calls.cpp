@@ -22,8 +22,9 @@ bool is_wall_clock(clockid_t clock) {
 /// A negative number names the processor time of a thread or process. It gets that of the caller.
 i64 clock_nanoseconds(Thread& thread, clockid_t clock) {
   constexpr clockid_t kThreadClockBit = 4;
-  if (clock == CLOCK_THREAD_CPUTIME_ID || (clock < 0 && (clock & kThreadClockBit) != 0))
+  if (clock == CLOCK_THREAD_CPUTIME_ID || (clock < 0 && (clock & kThreadClockBit) != 0)) {
     return thread.cpu_time.value;
+  }
   if (clock == CLOCK_PROCESS_CPUTIME_ID || clock < 0) return thread.process->cpu_time.value;
   return read_clock(thread.machine(), is_wall_clock(clock)).value;
 }
@@ -60,9 +61,10 @@ Result sys_times(Thread& thread, Address buffer) {
 Result sys_getrusage(Thread& thread, int who, Address buffer) {
   require(who == RUSAGE_SELF || who == RUSAGE_CHILDREN || who == RUSAGE_THREAD, EINVAL);
   rusage usage{};
-  if (who != RUSAGE_CHILDREN)
+  if (who != RUSAGE_CHILDREN) {
     usage.ru_utime =
         timeval_of((who == RUSAGE_SELF ? thread.process->cpu_time : thread.cpu_time).value);
+  }
   thread.store(buffer, usage);
   return 0;
 }

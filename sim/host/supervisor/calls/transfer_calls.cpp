@@ -64,10 +64,12 @@ Result receive(Thread& thread, File& file, const UserBuffers& buffers, Transfer&
 void report_reply(Thread& thread, const File& file) {
   Hardware& hardware = thread.machine().hardware;
   const auto* const socket = dynamic_cast<const TcpSocket*>(&file);
-  if (!hardware.conditions.reports_effects || socket == nullptr || socket->peer_address().empty())
+  if (!hardware.conditions.reports_effects || socket == nullptr || socket->peer_address().empty()) {
     return;
-  if (machine_with(Endpoint::from(socket->peer_address()).ip) != sim::server::kClientMachine)
+  }
+  if (machine_with(Endpoint::from(socket->peer_address()).ip) != sim::server::kClientMachine) {
     return;
+  }
   hardware.report_effect(Report::Kind::after_effect, "reply");
 }
 
@@ -78,8 +80,9 @@ Result send_chunks(Thread& thread, File& file, u64 size, const auto& read_from, 
     transfer.bytes = read_from(progress);
     if (progress != 0) transfer.files.clear();
     const Result result = file.write(transfer);
-    if (result == -EAGAIN && may_block(file, transfer.flags))
+    if (result == -EAGAIN && may_block(file, transfer.flags)) {
       return with_progress(thread, wait_for_file(thread, file.write_timeout));
+    }
     if (result == -EPIPE && (transfer.flags & MSG_NOSIGNAL) == 0 && is_byte_stream(file)) {
       send_signal(thread, make_signal(SIGPIPE, SI_USER, thread.process->id));
     }

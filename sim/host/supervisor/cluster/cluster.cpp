@@ -33,8 +33,9 @@ void report_interrupted_writes(Machine& machine) {
     for (const ThreadPtr& thread : process->threads) {
       const auto* const file = dynamic_cast<const DiskFile*>(thread->call.file.get());
       if (file == nullptr || thread->call.progress != 0 ||
-          !current_call_name(*thread).contains("write"))
+          !current_call_name(*thread).contains("write")) {
         continue;
+      }
       machine.hardware.report(Report::Kind::loss, "a write to " + file->describe() +
                                                       " that has begun, but has not returned");
     }
@@ -86,8 +87,9 @@ void Cluster::set_conditions(const sim::server::Request& request) {
     const auto old = std::exchange(machine.hardware.conditions, next);
     const bool has_new_clock =
         old.wall_offset != next.wall_offset || pack(old.clock) != pack(next.clock);
-    if (has_new_clock || (old.is_disk_stalled && !next.is_disk_stalled))
+    if (has_new_clock || (old.is_disk_stalled && !next.is_disk_stalled)) {
       machine.hardware.condition_waiters.notify();
+    }
     if (old.is_paused && !next.is_paused) schedule_step(machine);
     if (!has_new_clock) continue;
     for (const auto& [id, process] : machine.processes) {
@@ -162,8 +164,9 @@ void Cluster::start(Machine& machine, const Command& command) {
 }
 
 void Cluster::stop(Machine& machine) {
-  for (const auto& [id, process] : std::map{machine.processes})
+  for (const auto& [id, process] : std::map{machine.processes}) {
     signal_process(*process, make_signal(SIGTERM, SI_USER, 1));
+  }
   timeline_.after(kStopTimeout, [&machine, start = machine.first_process] {
     if (machine.first_process != start || machine.processes.empty()) return;
     kill_all_processes(machine);

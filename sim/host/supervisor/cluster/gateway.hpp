@@ -52,8 +52,9 @@ class Gateway {
           number);
       return disconnect(number);
     }
-    if (!unsent.empty())
+    if (!unsent.empty()) {
       unsent.erase(0, static_cast<std::size_t>(std::max<Result>(connection->write(unsent), 0)));
+    }
   }
 
   TcpStack& stack_;

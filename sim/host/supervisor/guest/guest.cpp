@@ -23,6 +23,7 @@ long read_clock(clockid_t clock, timespec* time) {
   auto* const page = reinterpret_cast<shared::SharedPage*>(shared::kSharedAddress);
   const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
   const bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
+  // NOLINTNEXTLINE(clang-analyzer-core.FixedAddressDereference): the supervisor maps the page.
   if (page->clock_reads_left == 0 || !(is_wall || is_monotonic)) {
     return system_call(SYS_clock_gettime, clock, reinterpret_cast<long>(time));
   }
@@ -35,6 +36,7 @@ long read_clock(clockid_t clock, timespec* time) {
 
 }  // namespace
 
+// NOLINTBEGIN(misc-use-internal-linkage): the library exports these under their assembler names.
 namespace snowflk::guest {
 
 long get_time(clockid_t clock, timespec* time) asm("__vdso_clock_gettime");
@@ -66,3 +68,4 @@ unsigned get_random_value() {
 }
 
 }  // namespace snowflk::guest
+// NOLINTEND(misc-use-internal-linkage)

@@ -46,12 +46,14 @@ class Network {
     Duration delay;
     if (segment.sender != segment.receiver) {
       if ((sender.conditions.dropped_links & link) != 0) return;
-      if ((sender.conditions.jammed_links & link) != 0)
+      if ((sender.conditions.jammed_links & link) != 0) {
         return jammed_.push_back(std::move(segment));
+      }
       if (sim::chance_ppm(sender.network, conditions.loss_ppm)) return;
       delay = conditions.delay_min + sim::geometric(sender.network, conditions.delay_mean);
-      if (sim::chance_ppm(sender.network, conditions.tail_ppm))
+      if (sim::chance_ppm(sender.network, conditions.tail_ppm)) {
         delay = delay * sim::kTailLatencyFactor;
+      }
     }
     last_arrival = std::max(last_arrival, timeline_.now + delay);
     deliver(std::move(segment), last_arrival);

@@ -122,11 +122,13 @@ void TcpConnection::transmit() {
     if (splits) size = 1 + hardware_.network.below(size - 1);
     send(Kind::data, sent_, output_.substr(sent_ - acknowledged_, size));
     sent_ += size;
-    if (splits)
+    if (splits) {
       last_arrival_ = last_arrival_ + sim::geometric(hardware_.network, microseconds(200));
+    }
   }
-  if (is_output_shut_ && sent_ == output_end() && !is_end_acknowledged_)
+  if (is_output_shut_ && sent_ == output_end() && !is_end_acknowledged_) {
     send(Kind::data, sent_++, {}, true);
+  }
   if (has_unacknowledged_output()) start_timer();
 }
 
@@ -145,16 +147,18 @@ void TcpConnection::after(Duration delay, u64 TcpConnection::* generation,
   hardware_.timeline.after(
       delay, [weak = weak_from_this(), generation, action, expected = ++(this->*generation)] {
         const auto self = weak.lock();
-        if (self && (*self).*generation == expected && self->state_ != State::closed)
+        if (self && (*self).*generation == expected && self->state_ != State::closed) {
           ((*self).*action)();
+        }
       });
 }
 
 /// How long the connection waits for an acknowledgement before it fails.
 Duration TcpConnection::timeout() const {
   if (const int ms = options.get(IPPROTO_TCP, TCP_USER_TIMEOUT); ms > 0) return milliseconds(ms);
-  if (state_ != State::open)
+  if (state_ != State::open) {
     return seconds((2 << std::min(options.get(IPPROTO_TCP, TCP_SYNCNT), 8)) - 1);
+  }
   return is_orphan_ ? seconds(100) : seconds(924);
 }
 
@@ -237,8 +241,9 @@ u32 TcpConnection::events() const {
   if (!input_.empty()) events |= kReadable;
   if (has_no_more_input) events |= kReadable | POLLRDHUP;
   if (is_closed || (has_no_more_input && is_output_shut_)) events |= POLLHUP;
-  if (is_closed || is_output_shut_ || (state_ == State::open && has_output_space()))
+  if (is_closed || is_output_shut_ || (state_ == State::open && has_output_space())) {
     events |= kWritable;
+  }
   return events;
 }
 

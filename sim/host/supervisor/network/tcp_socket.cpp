@@ -129,19 +129,22 @@ void TcpStack::receive(const Segment& segment) {
 
 void TcpStack::reset_connections_with(u32 machine) {
   for (const auto& [number, connection] : std::map{connections_}) {
-    if (connection->route().receiver == machine && connection->state() == State::open)
+    if (connection->route().receiver == machine && connection->state() == State::open) {
       connection->abort(ECONNRESET);
+    }
   }
 }
 
 void TcpStack::cut_power() {
-  while (!connections_.empty()) ConnectionPtr {
-      connections_.begin()->second
-    } -> vanish();
+  while (!connections_.empty()) {
+    const ConnectionPtr connection = connections_.begin()->second;  // It outlives its entry.
+    connection->vanish();
+  }
 }
 
 // ---- Sockets --------------------------------------------------------------------------------
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a connection is owned, so shared_from_this() works.
 TcpSocket::~TcpSocket() {
   stack_.unbind(*this);
   stop_listening();
@@ -232,9 +235,10 @@ Result TcpSocket::connect(std::string_view address, const FilePtr& /*target*/) {
     const Endpoint source{local_.ip != INADDR_ANY ? local_.ip : stack_.source_for(destination.ip),
                           local_.port != 0 ? local_.port : stack_.next_port()};
     ConnectionPtr connection = stack_.connect(source, destination, options);
-    if (!connection)
+    if (!connection) {
       stack_.hardware().refuse("a connection to " + destination.text() + ", outside the simulation",
                                ENETUNREACH);
+    }
     const bool was_bound = std::exchange(local_, source).port != 0;
     if (!was_bound) stack_.reserve_port(*this);
     attach(std::move(connection));

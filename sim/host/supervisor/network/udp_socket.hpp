@@ -15,8 +15,9 @@ class UdpSocket final : public Socket {
     constexpr u16 kNameServerPort = 53;
     const Endpoint destination = from.address.empty() ? peer_ : Endpoint::from(from.address);
     if (destination.port == 0) return -EDESTADDRREQ;
-    if (destination.port == kNameServerPort)
+    if (destination.port == kNameServerPort) {
       stack_.hardware().refuse("a name server", ECONNREFUSED);
+    }
     throw Limit{"it sends a UDP datagram to " + destination.text() + ", and only TCP is simulated"};
   }
   u32 events() override { return kWritable; }

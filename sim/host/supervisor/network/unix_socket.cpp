@@ -29,8 +29,9 @@ void UnixSocket::join(UnixSocket& first, UnixSocket& second) {
 
 void UnixSocket::remember_sender(UnixSocket& sender) {
   const auto is_sender = [&](const auto& entry) { return entry.lock().get() == &sender; };
-  if (std::ranges::none_of(waiting_senders_, is_sender))
+  if (std::ranges::none_of(waiting_senders_, is_sender)) {
     waiting_senders_.push_back(sender.weak_from_this());
+  }
 }
 
 void UnixSocket::wake_senders() {
@@ -109,8 +110,9 @@ u32 UnixSocket::events() {
   u32 events = error_ != 0 ? POLLERR : 0;
   if (!input_.empty()) events |= kReadable;
   if (is_input_shut_) events |= kReadable | POLLRDHUP;
-  if ((is_input_shut_ && is_output_shut_) || (kind != SOCK_DGRAM && peer_address_.empty()))
+  if ((is_input_shut_ && is_output_shut_) || (kind != SOCK_DGRAM && peer_address_.empty())) {
     events |= POLLHUP;
+  }
   if (is_listening) return events;
   if (!other || space_at(*other) != 0) return events | kWritable;
   other->remember_sender(*this);

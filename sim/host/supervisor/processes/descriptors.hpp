@@ -35,8 +35,9 @@ Kind& held_file(Thread& thread, int descriptor, int error) {
 /// Closing any descriptor of a file releases the process's fcntl() locks on it.
 inline void close_descriptor(Process& process, std::size_t index) {
   const FilePtr file = std::exchange(process.descriptors[index], {}).file;
-  if (const auto* const on_disk = dynamic_cast<DiskFile*>(file.get()))
+  if (const auto* const on_disk = dynamic_cast<DiskFile*>(file.get())) {
     release_locks(*on_disk->inode, &process);
+  }
 }
 
 inline void set_descriptor(Process& process, std::size_t index, Descriptor descriptor) {
@@ -51,8 +52,9 @@ inline void require_free_descriptors(const Process& process, int count) {
   for (int descriptor = 0; count > 0; ++descriptor) {
     require(static_cast<rlim_t>(descriptor) < limit, EMFILE);
     if (static_cast<std::size_t>(descriptor) >= process.descriptors.size() ||
-        !process.descriptors[static_cast<std::size_t>(descriptor)].file)
+        !process.descriptors[static_cast<std::size_t>(descriptor)].file) {
       count -= 1;
+    }
   }
 }
 

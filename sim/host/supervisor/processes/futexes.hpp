@@ -10,8 +10,9 @@ namespace snowflk::supervisor {
 
 inline FutexKey futex_key(const Process& process, Address address, bool is_private) {
   for (const SharedMapping& mapping : process.memory->shared_mappings | std::views::reverse) {
-    if (is_private || address < mapping.addresses.begin || address >= mapping.addresses.end)
+    if (is_private || address < mapping.addresses.begin || address >= mapping.addresses.end) {
       continue;
+    }
     return {mapping.inode.get(), address - mapping.addresses.begin + mapping.offset};
   }
   return {process.memory.get(), address};
@@ -40,8 +41,9 @@ inline std::vector<ThreadPtr> take_futex_waiters(Machine& machine, FutexKey key,
   if (queue == machine.futex_waiters.end()) return taken;
   for (const auto& entry : queue->second) {
     if (std::ssize(taken) >= count) break;
-    if (ThreadPtr waiter = entry.lock(); (waiter->call.futex_bits & bits) != 0)
+    if (ThreadPtr waiter = entry.lock(); (waiter->call.futex_bits & bits) != 0) {
       taken.push_back(std::move(waiter));
+    }
   }
   for (const ThreadPtr& waiter : taken) leave_futex(*waiter);
   return taken;

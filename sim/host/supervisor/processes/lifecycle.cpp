@@ -59,8 +59,9 @@ void return_borrowed_memory(Process& process) {
 
 void release_resources(Process& process) {
   kill_threads(process);
-  for (std::size_t index = 0; index < process.descriptors.size(); ++index)
+  for (std::size_t index = 0; index < process.descriptors.size(); ++index) {
     close_descriptor(process, index);
+  }
   process.timers.clear();
   process.memory = nullptr;
   return_borrowed_memory(process);
@@ -77,8 +78,9 @@ void orphan_children(const Process& process) {
     if (child->parent.lock().get() != &process) continue;
     child->parent.reset();
     if (child->wait_status) process.machine->processes.erase(id);
-    if (child->parent_death_signal != 0)
+    if (child->parent_death_signal != 0) {
       signal_process(*child, make_signal(child->parent_death_signal, SI_USER, process.id));
+    }
   }
 }
 
@@ -208,8 +210,9 @@ void kill_all_processes(Machine& machine) {
   for (const auto& [id, process] : machine.processes) {
     if (!process->threads.empty()) process->threads[0]->tracee.kill();
   }
-  for (const auto& [id, process] : std::exchange(machine.processes, {}))
+  for (const auto& [id, process] : std::exchange(machine.processes, {})) {
     release_resources(*process);
+  }
   machine.runnable.clear();
   machine.current = nullptr;
 }

@@ -3,11 +3,11 @@
 namespace snowflk::supervisor {
 
 std::string Thread::load_text(Address address, std::size_t size_max, int error) const {
-  constexpr std::size_t kChunkBytes = 256;
+  constexpr std::size_t kFirstReadBytes = 256;
   std::string text;
   while (text.size() < size_max) {
     const std::string chunk =
-        tracee.try_read(address + text.size(), std::max(kChunkBytes, text.size()));
+        tracee.try_read(address + text.size(), std::max(kFirstReadBytes, text.size()));
     require(!chunk.empty(), EFAULT);
     const std::size_t end = chunk.find('\0');
     text.append(chunk, 0, end);

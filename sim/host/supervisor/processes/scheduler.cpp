@@ -18,8 +18,9 @@ constexpr u32 kBackOffDoublingsMax = 10;  // about a millisecond
 void wake_at(Thread& thread, VirtualTime time) {
   thread.machine().hardware.timeline.events.emplace(
       time, [weak = thread.weak_from_this(), count = thread.block_count] {
-        if (const ThreadPtr waiter = weak.lock(); waiter && waiter->block_count == count)
+        if (const ThreadPtr waiter = weak.lock(); waiter && waiter->block_count == count) {
           waiter->on_change(0);
+        }
       });
 }
 
@@ -56,11 +57,13 @@ std::optional<Trap> handle_signal(Thread& thread, std::optional<i64>& interrupte
     raise_pending_signals(thread);
   }
   const SignalMasks masks = tracee.signal_masks();
-  if ((masks.caught & signal_bit(number)) != 0)
+  if ((masks.caught & signal_bit(number)) != 0) {
     return tracee.deliver(*signal, std::exchange(interrupted_call, {}));
+  }
   const bool is_terminal_stop = number == SIGTSTP || number == SIGTTIN || number == SIGTTOU;
-  if ((ignored_signals(masks) & signal_bit(number)) != 0 || is_terminal_stop)
+  if ((ignored_signals(masks) & signal_bit(number)) != 0 || is_terminal_stop) {
     return tracee.resume(0);
+  }
   end_process(*thread.process, number);
   return std::nullopt;
 }
@@ -88,8 +91,9 @@ Duration run_to_next_call(Thread& thread, Result result) {
   const Duration spent = kCallTime + (machine.last_clock_reading - start);
   if (!trap) return spent;
   thread.is_spinning = trap == Trap::spin;
-  if (thread.is_spinning)
+  if (thread.is_spinning) {
     thread.idle_calls = std::max(thread.idle_calls, kIdleCallsAtFullSpeed + 4) + 1;
+  }
   if (page.clock_reads_left == 0) thread.idle_calls += kIdleCallsAtFullSpeed / 4;
   thread.cpu_time = thread.cpu_time + spent;
   thread.process->cpu_time = thread.process->cpu_time + spent;
@@ -188,7 +192,7 @@ Deadline deadline_after(Thread& thread, std::optional<Duration> timeout) {
 }
 
 Result wait_until(Thread& thread, Deadline deadline, Result if_interrupted) {
-  Hardware& hardware = thread.machine().hardware;
+  const Hardware& hardware = thread.machine().hardware;
   thread.call.deadline = deadline;
   const VirtualTime end = hardware.when(deadline);
   if (end <= hardware.timeline.now) {

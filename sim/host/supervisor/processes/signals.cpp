@@ -46,8 +46,9 @@ void send_signal(Process& process, const siginfo_t& signal) {
   bool has_taker = false;
   for (const ThreadPtr& thread : process.threads) {
     thread->raised_signals &= ~bit;
-    if (has_taker || thread->has_exited || (thread->tracee.signal_masks().blocked & bit) != 0)
+    if (has_taker || thread->has_exited || (thread->tracee.signal_masks().blocked & bit) != 0) {
       continue;
+    }
     has_taker = true;
     thread->on_change(0);
   }

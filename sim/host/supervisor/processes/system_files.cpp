@@ -130,9 +130,10 @@ void install_proc(Machine& machine) {
   FileSystem& files = machine.files;
   files.install("/proc", directory_of([&machine] {
                   Entries entries;
-                  if (machine.current)
+                  if (machine.current) {
                     entries["self"] = entries["thread-self"] =
                         link_to(std::to_string(machine.current->process->id));
+                  }
                   for (const auto& [id, process] : machine.processes) {
                     entries[std::to_string(id)] =
                         directory_of([held = process] { return process_entries(held); });
@@ -195,8 +196,9 @@ void install_devices(Machine& machine) {
 void install_settings(Machine& machine, const SystemImage& image) {
   FileSystem& files = machine.files;
   std::string hosts = "127.0.0.1 localhost\n";
-  for (u32 id = 0; id <= image.nodes; ++id)
+  for (u32 id = 0; id <= image.nodes; ++id) {
     hosts += fmt::format("{} {}\n", ip_text(ip_of(id)), machine_name(id));
+  }
   files.install("/etc/hosts", text_file(hosts));
   files.install("/etc/hostname", text_file(machine_name(machine.hardware.id) + '\n'));
   files.install("/etc/resolv.conf", text_file(""));

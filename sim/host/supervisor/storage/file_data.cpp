@@ -41,8 +41,9 @@ FileData::FileData(const std::string& name)
 
 u64 FileData::stored_bytes() const {
   u64 bytes = 0;
-  for (const ByteRange extent : extents())
+  for (const ByteRange extent : extents()) {
     bytes += align_up(extent.end - extent.begin, kBlockBytes);
+  }
   return bytes;
 }
 

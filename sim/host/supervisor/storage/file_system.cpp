@@ -20,8 +20,9 @@ u64 hash_of_name(std::string_view name) { return hash64(as_bytes(name), 0); }
 InodePtr view_of_outside_file(const std::string& path) {
   struct stat status = {};
   if (::lstat(path.c_str(), &status) != 0) return nullptr;
-  if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode) && !S_ISLNK(status.st_mode))
+  if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode) && !S_ISLNK(status.st_mode)) {
     return nullptr;
+  }
   InodePtr inode = FileSystem::make_generated(status.st_mode);
   inode->outside_path = path;
   inode->outside_size = static_cast<u64>(status.st_size);
@@ -46,8 +47,9 @@ std::string describe_ranges(const std::vector<ByteRange>& ranges) {
   for (const ByteRange range : std::span{ranges}.first(std::min(ranges.size(), kRangesShown))) {
     parts.push_back(fmt::format("{} to {}", range.begin, range.end - 1));
   }
-  if (ranges.size() > kRangesShown)
+  if (ranges.size() > kRangesShown) {
     parts.push_back(fmt::format("{} more ranges", ranges.size() - kRangesShown));
+  }
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
@@ -131,8 +133,9 @@ std::vector<std::pair<std::string, InodePtr>> FileSystem::list(const InodePtr& d
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{directory->outside_path, error}) {
       const std::string name = entry.path().filename();
-      if (!sim::server::is_output_of_snowflk(name))
+      if (!sim::server::is_output_of_snowflk(name)) {
         entries.try_emplace(name, look_up(directory, name));
+      }
     }
   }
   std::erase_if(entries, [](const auto& entry) { return !entry.second; });
@@ -189,8 +192,9 @@ void FileSystem::change_names(std::string text, std::vector<NameChange> changes)
   }
   for (const NameChange& change : changes) {
     const auto replaced = change.directory->entries.find(change.name);
-    if (replaced != change.directory->entries.end() && replaced->second)
+    if (replaced != change.directory->entries.end() && replaced->second) {
       replaced->second->links -= 1;
+    }
     if (change.inode) {
       adopt(change.directory, change.name, change.inode)->links += 1;
       change.inode->changed = hardware_.clock_reading(true);
@@ -239,8 +243,9 @@ void FileSystem::write(Inode& inode, u64 offset, std::string_view bytes) {
   if (bytes.size() >= bytes_until_size_check_) {
     u64 stored = 0;
     for (const auto& entry : inodes_) {
-      if (const InodePtr file = entry.lock(); file && file->data)
+      if (const InodePtr file = entry.lock(); file && file->data) {
         stored += file->data->stored_bytes();
+      }
     }
     if (stored > kDiskBytesMax) throw Limit{"its files, which are kept in memory, exceed 1 GiB"};
     bytes_until_size_check_ = kDiskBytesMax / 8 + bytes.size();

@@ -52,8 +52,9 @@ void Journal::sync(const InodePtr& inode) {
   write_back(inode);
   if (!inode->is_directory()) return;
   for (Record& record : records_) {
-    if (std::ranges::count(record.names, inode, &NameChange::directory) != 0)
+    if (std::ranges::count(record.names, inode, &NameChange::directory) != 0) {
       record.is_durable = true;
+    }
   }
   for (; !records_.empty() && records_.front().is_durable; records_.pop_front()) {
     commit(records_.front());

@@ -67,8 +67,9 @@ class PipeEnd final : public File {
   u32 events() override {
     u32 events = 0;
     if (is_readable() && !pipe_->bytes.empty()) events |= kReadable;
-    if (is_readable() && pipe_->writers == 0 && pipe_->writer_opens != earlier_writers_)
+    if (is_readable() && pipe_->writers == 0 && pipe_->writer_opens != earlier_writers_) {
       events |= POLLHUP;
+    }
     if (is_writable() && free_bytes() >= PIPE_BUF) events |= kWritable;
     if (is_writable() && pipe_->readers == 0) events |= POLLERR;
     return events;

@@ -44,8 +44,9 @@ class Timer final : public Waiter, public std::enable_shared_from_this<Timer> {
     if (deadline_.reading == kNever) return;
     hardware_.timeline.events.emplace(
         hardware_.when(deadline_), [weak = weak_from_this(), generation = generation_] {
-          if (const auto timer = weak.lock(); timer && timer->generation_ == generation)
+          if (const auto timer = weak.lock(); timer && timer->generation_ == generation) {
             timer->expire();
+          }
         });
   }
 

@@ -53,8 +53,9 @@ std::vector<SystemCall> plan_layout(const std::vector<Mapping>& mappings, const 
   Address gap_begin = cpu::kCeiling;
   for (const Mapping& mapping : mappings) {
     if (mapping.name.starts_with('[') && mapping.begin >= cpu::kCeiling) {
-      if (mapping.begin > gap_begin)
+      if (mapping.begin > gap_begin) {
         fillers.push_back(map_fixed(gap_begin, mapping.begin, PROT_NONE));
+      }
       gap_begin = mapping.end;
       if (mapping.name == "[stack]") break;
     } else if (moved(mapping.begin) != mapping.begin) {
@@ -84,8 +85,9 @@ Address build_stack(const Tracee& tracee, const ProgramStart& start, AuxiliaryVe
   auto next_offset = offsets.begin();
   std::vector<u64> words{start.arguments.size()};
   for (const auto* list : {&start.arguments, &start.environment}) {
-    for (std::size_t at = 0; at < list->size(); ++at)
+    for (std::size_t at = 0; at < list->size(); ++at) {
       words.push_back(strings_address + *next_offset++);
+    }
     words.push_back(0);
   }
   for (const u64 key : std::array<u64, 3>{AT_EXECFN, AT_PLATFORM, AT_RANDOM}) {
@@ -133,8 +135,9 @@ std::vector<u64> lay_out_process(Tracee& tracee, const ProgramStart& start) {
   for (const u64 key : std::array<u64, 3>{AT_PHDR, AT_BASE, AT_ENTRY}) {
     auxiliary[key] = moved(auxiliary[key]);
   }
-  for (const u64 key : std::array<u64, 4>{AT_UID, AT_EUID, AT_GID, AT_EGID})
+  for (const u64 key : std::array<u64, 4>{AT_UID, AT_EUID, AT_GID, AT_EGID}) {
     auxiliary[key] = kUserId;
+  }
   auxiliary[AT_SYSINFO_EHDR] = kVdsoAddress;
   const Address top = build_stack(tracee, start, auxiliary);
   cpu::Registers& registers = tracee.registers();

@@ -23,13 +23,13 @@ struct SystemCall {
 };
 
 struct SharedPage {
-  std::int64_t monotonic;         // the running machine's clock, in nanoseconds
-  std::int64_t wall_offset;       // added to that for Unix time
-  std::int64_t clock_reads_left;  // At zero, the vDSO makes a system call, so that others can run.
+  std::int64_t monotonic = 0;         // the running machine's clock, in nanoseconds
+  std::int64_t wall_offset = 0;       // added to that for Unix time
+  std::int64_t clock_reads_left = 0;  // At zero, the vDSO makes a system call, so others can run.
   // The arguments of injected calls:
   std::array<SystemCall, 128> calls;
-  std::array<char, 64> path;
-  std::uint64_t signal_mask;
+  std::array<char, 64> path{};
+  std::uint64_t signal_mask = 0;
 };
 static_assert(sizeof(SharedPage) <= kInjectorAddress - kSharedAddress);
 

@@ -318,7 +318,7 @@ struct SpawnRequest {
   Result listener = 0;
 };
 
-[[gnu::no_sanitize("address", "thread")]] int run_spawned_child(void* argument) {
+[[gnu::no_sanitize_address, gnu::no_sanitize_thread]] int run_spawned_child(void* argument) {
   auto& request = *static_cast<SpawnRequest*>(argument);
   while (request.is_traced == 0) ::syscall(SYS_sched_yield);
   for (int signal = 1; signal < NSIG; ++signal) {
