@@ -76,7 +76,18 @@ std::vector<sock_filter> build_filter(u32 default_action) {
   filter.mask(~0xfffU);
   filter.if_any_of({kInjectorAddress}, SECCOMP_RET_ALLOW);
 
+  // Programs do without these calls in older kernels and in containers. A container's own filter
+  // hides them from the supervisor, so they must take no part in a run anywhere.
   filter.load(kNumberOffset);
+  filter.if_any_of(
+      {cpu::kClone3, cpu::kIoUringSetup, cpu::kPidfdOpen, cpu::kOpenat2, cpu::kFchmodat2, SYS_rseq,
+       SYS_statx, SYS_membarrier, SYS_pkey_alloc, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
+       SYS_sched_getattr, SYS_execveat},
+      SECCOMP_RET_ERRNO | ENOSYS);
+  filter.if_any_of({SYS_personality, SYS_capget, SYS_setgroups, SYS_perf_event_open, SYS_unshare,
+                    SYS_chroot, SYS_mount, SYS_clock_settime, SYS_settimeofday},
+                   SECCOMP_RET_ERRNO | EPERM);
+
   filter.if_any_of(
       {SYS_clone, SYS_fork, SYS_vfork, SYS_execve, SYS_exit, SYS_rt_sigsuspend, SYS_msync},
       SECCOMP_RET_TRACE);

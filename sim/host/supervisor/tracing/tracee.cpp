@@ -6,11 +6,11 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <atomic>
 #include <bit>
 #include <charconv>
 #include <ctime>
-#include <map>
 
 #include <fmt/format.h>
 
@@ -177,7 +177,7 @@ bool Tracee::step() {
 /// If the thread repeats a cycle of states, leaves it in the cycle's smallest state, which does not
 /// depend on when the real timer interrupted it.
 bool Tracee::finds_cycle() {
-  constexpr int kStepsMax = 2'000;
+  constexpr std::size_t kStepsMax = 2'000;
   constexpr std::size_t kStackBytes = 512;
   const auto state = [this] {
     const Address stack = cpu::stack_pointer(registers_) - kStackBytes / 4;
@@ -185,16 +185,16 @@ bool Tracee::finds_cycle() {
     const u64 floats = hash64(as_bytes(bytes_of(float_registers())), memory);
     return hash64(as_bytes(bytes_of(registers_)), floats);
   };
-  std::map<u64, int> visits;
-  for (int steps = 0; steps < kStepsMax && step(); ++steps) {
-    if (++visits[state()] < 3) continue;
-    std::erase_if(visits, [](const auto& visit) { return visit.second < 2; });
-    while (state() != visits.begin()->first) {
-      if (++steps > 2 * kStepsMax || !step()) return false;
-    }
-    return is_spinning_ = true;
-  }
-  return false;
+  std::vector<u64> cycle;
+  do {
+    if (cycle.size() == kStepsMax || !step()) return false;
+    cycle.push_back(state());
+  } while (cycle.size() == 1 || cycle.back() != cycle.front());
+  // A loop that counts in memory repeats some states too, but not all of them.
+  const auto repeats = [&](u64 expected) { return step() && state() == expected; };
+  if (!std::all_of(cycle.begin() + 1, cycle.end(), repeats)) return false;
+  const auto smallest = std::ranges::min_element(cycle);
+  return is_spinning_ = std::all_of(cycle.begin() + 1, smallest + 1, repeats);
 }
 
 // ---- Injected calls -------------------------------------------------------------------------
