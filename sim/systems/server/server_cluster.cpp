@@ -32,9 +32,9 @@ MachineConditions conditions_of(const World& world, const Host& host) {
       .fails_next_write = host.disk.will_fail(DiskActionKind::write),
       .fails_next_sync = host.disk.will_fail(DiskActionKind::sync),
       .reports_effects = !world.supervisor().crash_triggers().empty(),
-      .write_error_ppm = disk.write_error_ppm,
-      .sync_error_ppm = disk.sync_error_ppm,
-      .read_error_ppm = disk.read_error_ppm,
+      .write_error_ppm = world.has_begun() ? disk.write_error_ppm : 0,
+      .sync_error_ppm = world.has_begun() ? disk.sync_error_ppm : 0,
+      .read_error_ppm = world.has_begun() ? disk.read_error_ppm : 0,
       .write_mean = disk.write_mean,
       .sync_mean = disk.sync_mean};
   for (const NodeId peer : world.nodes()) {

@@ -55,7 +55,11 @@ void probe_until_success(RunState& run, VirtualTime limit) {
     if (!run.run_for(interval)) return;
     const NodeId node{1 + tries % run.world.size()};
     const OperationId probe = run.controls().propose(node, kProbe, scale);
-    while (run.world.history().operation(probe).outcome == Outcome::pending && run.advance(limit)) {
+    const VirtualTime timeout = run.world.now() + scale;
+    const auto is_pending = [&] {
+      return run.world.history().operation(probe).outcome == Outcome::pending;
+    };
+    while (is_pending() && run.advance(timeout)) {
     }
   }
 }
