@@ -317,6 +317,9 @@ if(NOT SNOWFLK_SANITIZE)
   add_subdirectory(libraft)
 endif()
 add_subdirectory(programs)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_subdirectory(servers)
+endif()
 
 # The example of docs/build-on/NODE.md runs as a program, and from a shared library.
 if(NOT SNOWFLK_SANITIZE)

@@ -6,6 +6,7 @@ set(integration_patterns
   "cluster/(file_systems/.*|named_nodes|operations|readiness_test)"
   "libraft.*"
   "programs/.*"
+  "servers/.*"
   "tools/(ci|installed|programs|tlc)"
   "viewer/page"
   # Users' projects, which are compiled against an installation.

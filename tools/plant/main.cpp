@@ -42,7 +42,7 @@ bool write_if_changed(const fs::path& file, const std::string& text) {
 
 Tree read_source_tree(const fs::path& repo_root) {
   std::vector<File> files;
-  for (const char* folder : {"core", "sim"}) {
+  for (const char* folder : {"core", "real", "sim"}) {
     for (const auto& entry : fs::recursive_directory_iterator{repo_root / folder}) {
       if (entry.path().extension() != ".cpp") continue;
       files.push_back({fs::relative(entry.path(), repo_root).string(), text_of(entry.path())});

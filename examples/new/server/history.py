@@ -10,6 +10,7 @@ import random
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable
 from typing import Protocol
 
@@ -79,7 +80,7 @@ def run_workload(connect: Callable[[str], Connection]) -> None:
             time.sleep(random.expovariate(10 / CLIENTS) + (0 if client.run(*request) else 0.1))
 
     def fail(arguments: threading.ExceptHookArgs) -> None:
-        threading.__excepthook__(arguments)
+        traceback.print_exception(arguments.exc_value)
         os._exit(1)
 
     threading.excepthook = fail

@@ -37,7 +37,7 @@ class Resp:
         line = self.read_line()
         kind, text = line[0], line[1:]
         if kind == "-":
-            raise Refused if text.startswith(("READONLY", "LOADING")) else OSError(text)
+            raise Refused() if text.startswith(("READONLY", "LOADING")) else OSError(text)
         if text == "-1" and kind in "$*":
             return None
         if kind == "*":

@@ -1,0 +1,1 @@
+../../examples/new/server/history.py
