@@ -19,6 +19,10 @@ agrees() {  # agrees PROBE [PREFIX...]
   digest >>"$1.digests"
 }
 
+# The C library must find the vDSO. Otherwise each clock read is a system call, which takes 1 us.
+green with_server long 'python3 odd_server.py reads_clock'
+says 'a clock read takes 100 ns'
+
 agrees probe
 agrees probe confine no-notification
 agrees probe confine container

@@ -29,6 +29,11 @@ def counts():
         pass
 
 
+def reads_clock():
+    first, second = time.monotonic_ns(), time.monotonic_ns()
+    print("a clock read takes", second - first, "ns", flush=True)
+
+
 def calls_unknown():
     ctypes.CDLL(None).syscall(999)
 

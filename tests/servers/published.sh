@@ -73,7 +73,7 @@ repeats tokio
 finds old_etcd 'has just made a reply' --nodes 1
 finds nats 'loses unsynced bytes' --nodes 1
 finds redis 'switch-master' --no-faults kills,power-cuts,stops
-finds one_read linearizability
+finds one_read 'TCP splits them after'
 passes tokio 200
 passes etcd 200 --nodes 1
 passes etcd 500

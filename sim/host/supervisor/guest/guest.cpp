@@ -22,7 +22,8 @@ long read_clock(clockid_t clock, timespec* time) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the address is fixed.
   auto* const page = reinterpret_cast<shared::SharedPage*>(shared::kSharedAddress);
   const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  const bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
+  const bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE ||
+                            clock == CLOCK_MONOTONIC_RAW || clock == CLOCK_BOOTTIME;
   // NOLINTNEXTLINE(clang-analyzer-core.FixedAddressDereference): the supervisor maps the page.
   if (page->clock_reads_left == 0 || !(is_wall || is_monotonic)) {
     return system_call(SYS_clock_gettime, clock, reinterpret_cast<long>(time));

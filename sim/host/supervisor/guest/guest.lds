@@ -1,6 +1,7 @@
-/* The supervisor copies the file into memory as it is, so offsets must equal addresses. All
-   processes share that copy, so its dynamic section is marked as read-only. Before glibc 2.35, the
-   loader writes to that of a preloaded library anyway, so its segment is writable. */
+/* The supervisor copies the file into memory as it is, so it must be laid out like its image.
+   All processes share that copy, so its dynamic section is marked as read-only. Before glibc 2.35,
+   the loader writes to that of a preloaded library anyway, so its segment is writable. glibc takes
+   the first segment address that is not zero for the start of a vDSO. */
 PHDRS {
   code PT_LOAD FILEHDR PHDRS FLAGS(5);
   data PT_LOAD FLAGS(6);
@@ -8,7 +9,7 @@ PHDRS {
   stack PT_GNU_STACK FLAGS(6);
 }
 SECTIONS {
-  . = SIZEOF_HEADERS;
+  . = 0x100000 + SIZEOF_HEADERS;
   .dynsym : { *(.dynsym) } :code
   .text : { *(.text .text.* .rodata .rodata.*) } :code
   . = ALIGN(4096);

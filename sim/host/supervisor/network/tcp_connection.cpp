@@ -119,7 +119,12 @@ void TcpConnection::transmit() {
   while (sent_ < std::min(output_end(), peer_window_end_)) {
     u64 size = std::min(std::min(output_end(), peer_window_end_) - sent_, kSegmentBytesMax);
     const bool splits = is_remote && size > 1 && hardware_.network.chance(kSplitShare);
-    if (splits) size = 1 + hardware_.network.below(size - 1);
+    if (splits) {
+      const u64 whole = std::exchange(size, 1 + hardware_.network.below(size - 1));
+      hardware_.report(Report::Kind::connection,
+                       fmt::format("sends {} bytes to {}, and TCP splits them after {}", whole,
+                                   sim::server::machine_name(route_.receiver), size));
+    }
     send(Kind::data, sent_, output_.substr(sent_ - acknowledged_, size));
     sent_ += size;
     if (splits) {
