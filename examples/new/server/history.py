@@ -56,9 +56,13 @@ class Client:
         except (OSError, Refused) as error:
             had_no_effect = command == "GET" or isinstance(error, Refused)
             self.report("fail" if had_no_effect else "info", command)
-            connection.close()
-            self.connection = None
+            self.disconnect()
             return False
+
+    def disconnect(self) -> None:
+        if self.connection:
+            self.connection.close()
+        self.connection = None
 
     def report(self, kind: str, command: str, **fields: object) -> None:
         event = {"process": self.number, "type": kind, "f": command, **fields}
@@ -75,6 +79,8 @@ def run_workload(connect: Callable[[str], Connection]) -> None:
         while not faults_are_over.is_set():
             if random.random() < 0.1:  # More writes to an old key would hide an earlier loss.
                 keys.append(f"k{len(keys)}")
+            if random.random() < 0.1:  # Only a new connection finds a second leader.
+                client.disconnect()
             key = random.choice(keys[-2:])
             request = ("SET", key, str(next(values))) if random.random() < 0.6 else ("GET", key)
             time.sleep(random.expovariate(10 / CLIENTS) + (0 if client.run(*request) else 0.1))
@@ -92,6 +98,7 @@ def run_workload(connect: Callable[[str], Connection]) -> None:
     faults_are_over.set()
     for thread in threads:
         thread.join()
+    clients[0].disconnect()
     for key in keys:
         while not clients[0].run("GET", key):
             time.sleep(0.2)
