@@ -466,6 +466,14 @@ inline constexpr auto kProperties = [] {
      "A scenario that expects a violation (a negative control) ends in that violation."},
     {"script", PropertyGroup::simulator, "mistake",
      "Each step of the scenario can be executed."},
+    {"first_operation", PropertyGroup::simulator, "mistake",
+     "With `--server`, an operation succeeds before the first fault, and no program fails before "
+     "that."},
+    {"client_output", PropertyGroup::simulator, "mistake",
+     "The command of `--client` prints a history, with one event in each line."},
+    {"simulator_limit", PropertyGroup::simulator, "limit",
+     "The programs of `--server` do nothing that the simulator cannot control. Otherwise the run "
+     "has no verdict."},
     {"determinism", PropertyGroup::simulator, "determinism",
      "Two runs of the same seed produce the same events, and so the same digest."},
     {"world_as_value", PropertyGroup::simulator, "determinism",

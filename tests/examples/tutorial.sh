@@ -32,7 +32,7 @@ export UNBROKEN PLANTED PLANT
 
 mkdir -p "$work/original/tools"
 cd "$top"
-cp -r --parents core sim scenarios tests/mutants tools/{mutants,mutation} "$work/original"
+cp -r --parents core real sim scenarios tests/mutants tools/{mutants,mutation} "$work/original"
 cd "$work"
 cat >original/tools/snowflk <<'STAND_IN'
 #!/usr/bin/env bash

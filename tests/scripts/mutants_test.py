@@ -23,6 +23,7 @@ class MutantsTest(ScratchTree):
         super().setUp()
         write_launcher(self.top / "tools/build", "build")
         self.write("core/raft/vote.cpp", SOURCE)
+        self.write("real/server.cpp", "")
         self.write("sim/world.cpp", "")
         self.write("scenarios/vote.json", "{}")
         self.write(UNIT_TEST, 'TEST_CASE("one term, "\n          "one vote") {}')

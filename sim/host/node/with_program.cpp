@@ -97,8 +97,9 @@ OrExit<std::vector<std::string>> prepare_program_options(
                          sim::printable(name, 60),
                          flag == "--maelstrom" ? "; partitions, delay and loss are always on" : "");
     }
-    if (!names->empty())
+    if (!names->empty()) {
       words.insert(words.end(), {option, fmt::format("{}", fmt::join(*names, ","))});
+    }
   }
   return words;
 }

@@ -15,8 +15,9 @@ constexpr std::string_view kMissingInput = "missing";
 
 std::string hash_of_path(const std::string& path) {
   std::error_code error;
-  if (std::filesystem::is_regular_file(path, error))
+  if (std::filesystem::is_regular_file(path, error)) {
     return fmt::format("{:08x}", hash_of_file(path));
+  }
   u64 sum = 0;  // independent of the order of the names
   for (const auto& entry : std::filesystem::directory_iterator{path, error}) {
     const std::string name = entry.path().filename();
@@ -51,8 +52,9 @@ std::string describe_changed_inputs(const Target& target, const InputHashes& rec
   for (const auto& [name, hash] : current) {
     const auto found = recorded.find(name);
     if (recorded.empty() || (found != recorded.end() && found->second == hash) ||
-        ++count > kLinesMax)
+        ++count > kLinesMax) {
       continue;
+    }
     text += fmt::format("{} since the recording: {}\n", hash == kMissingInput ? "gone" : "changed",
                         sim::printable(name));
   }

@@ -31,8 +31,9 @@ void reduce_workload(ShrinkState& best) {
     best.try_candidates("fewer clients and keys", candidates);
   }
   RecordedRun plain = *best;
-  if (std::exchange(plain.options.workload.value_bytes, 8) > 8)
+  if (std::exchange(plain.options.workload.value_bytes, 8) > 8) {
     best.try_candidates("shorter values", {plain});
+  }
 }
 
 void merge_simultaneous_steps(ShrinkState& best) {

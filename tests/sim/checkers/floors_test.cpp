@@ -41,7 +41,7 @@ TEST_CASE("each property is checked in a minimum share of the worlds that have i
     CHECK(row.checked_runs * 100 >= row.runs * row.min_checked_percent);
     tried += row.runs == 0 ? 0 : 1;
   }
-  CHECK(worlds.size() - tried == 16);  // These are covered by the tests of user code.
+  CHECK(worlds.size() - tried == 17);  // These are covered by the tests of user code.
 }
 
 TEST_CASE("a property passes, fails, or has its checker's first skip reason") {

@@ -42,8 +42,9 @@ std::map<std::filesystem::path, std::string_view> project_template_files(
 Exit write_project(const NewProjectArguments& given) {
   NewProjectArguments arguments = given;
   // The starter for a server has only one language, so that may be left out.
-  if (arguments.kind == "server" && !arguments.has_directory)
+  if (arguments.kind == "server" && !arguments.has_directory) {
     arguments.directory = std::exchange(arguments.language, "python");
+  }
   if (arguments.language != "python" && arguments.language != "go" &&
       arguments.language != "rust") {
     return fail_with("LANGUAGE: expected python, go or rust");

@@ -85,10 +85,12 @@ std::string inspect_programs(sim::World& world, const ReplayArguments& replay_op
     }
   };
   inspect(sim::Inspection::threads, {});
-  if (!replay_options.files_directory.empty())
+  if (!replay_options.files_directory.empty()) {
     inspect(sim::Inspection::files, replay_options.files_directory);
-  if (!replay_options.cores_directory.empty())
+  }
+  if (!replay_options.cores_directory.empty()) {
     inspect(sim::Inspection::core_dumps, replay_options.cores_directory);
+  }
   return text;
 }
 

@@ -12,6 +12,29 @@
 #include "tools/cli/base/example_raft.hpp"
 
 namespace snowflk::host::cli {
+namespace {
+
+Exit run_with_chosen_program(const Target& target, ProgramOptions& arguments,
+                             const std::string& example, const Action& action) {
+  if (arguments.flag == "--server") return run_with_server(target, arguments, action);
+  if (arguments.flag == "--maelstrom") return run_with_maelstrom(target, arguments, action);
+  if (!arguments.added_faults.empty() || !arguments.removed_faults.empty()) {
+    return fail_with(std::string{arguments.added_faults.empty() ? "--no-faults" : "--faults"} +
+                     " requires --maelstrom or --server");
+  }
+  if (!arguments.command.empty()) return run_with_program(target, arguments, action);
+  if (arguments.process_per_start || !arguments.timeout_text.empty()) {
+    return fail_with(
+        std::string{arguments.process_per_start ? "--process-per-start" : "--node-timeout"} +
+        " requires --node or --maelstrom");
+  }
+  if (example.empty() || example == "false") return action(target);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
+  if (example != "true") ::setenv("MISTAKE", example.c_str(), 1);
+  return run_with_example_raft(target, action);
+}
+
+}  // namespace
 
 ActionMiddleware add_node_options(CLI::App& command) {
   const auto arguments = std::make_shared<ProgramOptions>();
@@ -66,22 +89,7 @@ ActionMiddleware add_node_options(CLI::App& command) {
                 "Test the playground's example Raft; --example-raft=NAME or $MISTAKE enables a bug")
       ->excludes(node, maelstrom, server);
   return [arguments, example](const Target& target, const Action& action) {
-    if (arguments->flag == "--server") return run_with_server(target, *arguments, action);
-    if (arguments->flag == "--maelstrom") return run_with_maelstrom(target, *arguments, action);
-    if (!arguments->added_faults.empty() || !arguments->removed_faults.empty()) {
-      return fail_with(std::string{arguments->added_faults.empty() ? "--no-faults" : "--faults"} +
-                       " requires --maelstrom or --server");
-    }
-    if (!arguments->command.empty()) return run_with_program(target, *arguments, action);
-    if (arguments->process_per_start || !arguments->timeout_text.empty()) {
-      return fail_with(
-          std::string{arguments->process_per_start ? "--process-per-start" : "--node-timeout"} +
-          " requires --node or --maelstrom");
-    }
-    if (example->empty() || *example == "false") return action(target);
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.
-    if (*example != "true") ::setenv("MISTAKE", example->c_str(), 1);
-    return run_with_example_raft(target, action);
+    return run_with_chosen_program(target, *arguments, *example, action);
   };
 }
 
