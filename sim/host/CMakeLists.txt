@@ -45,7 +45,8 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set_target_properties(snowflk_guest PROPERTIES
     INTERPROCEDURAL_OPTIMIZATION OFF SKIP_BUILD_RPATH ON LINK_DEPENDS ${guest_script})
   target_include_directories(snowflk_guest PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_options(snowflk_guest PRIVATE
+  # It must not inherit the options for fast builds, with which the compiler emits calls to memset.
+  set_property(TARGET snowflk_guest PROPERTY COMPILE_OPTIONS
     -O2 -fno-exceptions -fno-sanitize=all -fno-stack-protector -U_GLIBCXX_ASSERTIONS)
   target_link_options(snowflk_guest PRIVATE -fno-sanitize=all -nostdlib -s
     LINKER:-T,${guest_script},--hash-style=both,--build-id=none,-soname,snowflk-guest.so,-z,defs)
