@@ -83,6 +83,20 @@ bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRec
   return true;
 }
 
+bool begin_full_disk(World& world, const Fault& fault, StepRecord& record) {
+  Host& host = target_host_of(world, fault, record);
+  if (host.disk_full) return false;
+  host.set_disk_full(true);
+  record.what = DiskFilled{};
+  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
+  return true;
+}
+
+void end_full_disk(World& world, const Fault& fault, StepRecord& record) {
+  target_host_of(world, fault, record).set_disk_full(false);
+  record.what = DiskFilled{.over = true};
+}
+
 Host& target_host_of(World& world, const Fault& fault, StepRecord& record) {
   record.node = fault.node;
   return world.host(fault.node);

@@ -30,6 +30,10 @@ bool begin_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord
 /// Handles EventKind::fault_continues.
 bool continue_fault(World& world, const ScheduledEvent& scheduled_event, StepRecord& record);
 
+/// The handlers of FaultClass::disk_full, for the systems that have it.
+bool begin_full_disk(World& world, const Fault& fault, StepRecord& record);
+void end_full_disk(World& world, const Fault& fault, StepRecord& record);
+
 /// The host that the fault hits. Also names its node in `record`.
 Host& target_host_of(World& world, const Fault& fault, StepRecord& record);
 /// Crashes the node and schedules its restart.

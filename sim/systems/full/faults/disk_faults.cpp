@@ -116,20 +116,6 @@ bool inject_io_error(World& world, const Fault& fault, StepRecord& /*record*/) {
   return false;
 }
 
-bool fill_disk(World& world, const Fault& fault, StepRecord& record) {
-  Host& node_host = target_host_of(world, fault, record);
-  if (node_host.disk_full) return false;
-  node_host.set_disk_full(true);
-  record.what = DiskFilled{};
-  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
-  return true;
-}
-
-void free_disk_space(World& world, const Fault& fault, StepRecord& record) {
-  target_host_of(world, fault, record).set_disk_full(false);
-  record.what = DiskFilled{.over = true};
-}
-
 bool flip_bit(World& world, const Fault& fault, StepRecord& record) {
   const auto flipped_bit = target_host_of(world, fault, record)
                                .disk.rot(world.faults().corruption_stream(),
@@ -212,7 +198,7 @@ std::span<const FaultEffect> disk_faults() {
   static constexpr auto kFaultEffects = std::to_array<FaultEffect>({
       {FaultClass::lane_stall, stall_lane},
       {FaultClass::io_error, inject_io_error},
-      {FaultClass::disk_full, fill_disk, free_disk_space},
+      {FaultClass::disk_full, begin_full_disk, end_full_disk},
       {FaultClass::rot, flip_bit},
       {FaultClass::bad_sector, damage_sector<SectorFaultKind::bad_sector>},
       {FaultClass::stale_read, damage_sector<SectorFaultKind::stale_read>},
