@@ -27,6 +27,10 @@ void shorten_waits(ShrinkState& best);
 
 /// Makes all power cuts lose everything that is not synced.
 void lose_all_unsynced_data(ShrinkState& best);
+/// Tries no fault, then one, two and three consecutive ones, each with many new seeds.
+void keep_few_faults(ShrinkState& best);
+/// Tries a network with a constant delay, on which TCP splits no write.
+void steady_network(ShrinkState& best);
 /// Tries fewer clients and keys, and shorter values.
 void reduce_workload(ShrinkState& best);
 /// Joins the steps of a power cut of several machines.

@@ -77,12 +77,15 @@ class Shrinker {
   }
 
   ShrinkResult shrink_server_faults() {
-    run_passes(end_early, lose_all_unsynced_data);
+    run_passes(end_early, lose_all_unsynced_data, keep_few_faults);
     drop_steps(1);
-    run_passes(reduce_workload, &Shrinker::drop_nodes, shorten_waits, simplify_network,
-               &Shrinker::reset_world_options, lose_all_unsynced_data);
+    best_.set_seeds_per_candidate(best_->options.system->tuning.seeds_per_reduction);
+    run_passes(reduce_workload, &Shrinker::drop_nodes, shorten_waits, steady_network,
+               simplify_network);
+    best_.set_seeds_per_candidate(1);
+    run_passes(&Shrinker::reset_world_options, lose_all_unsynced_data);
     ShrinkResult result = minimize_single_steps();
-    run_passes(merge_simultaneous_steps);
+    run_passes(end_early, merge_simultaneous_steps);
     result.recording = *best_;
     return result;
   }

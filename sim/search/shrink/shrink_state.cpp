@@ -40,7 +40,12 @@ std::optional<u64> ShrinkState::adopt_first_reproducing(
 bool ShrinkState::try_candidates(std::string_view pass,
                                  const std::vector<RecordedRun>& candidates) {
   begin(pass);
-  return adopt_first_reproducing(candidates.size(), [&](u64 index) { return candidates[index]; })
+  const auto make_candidate = [&](u64 index) {
+    RecordedRun candidate = candidates[index % candidates.size()];
+    if (index >= candidates.size()) candidate.options.seed += index;
+    return candidate;
+  };
+  return adopt_first_reproducing(candidates.size() * seeds_per_candidate_, make_candidate)
       .has_value();
 }
 

@@ -31,6 +31,8 @@ class ShrinkState {
   /// Adopts the first of `count` candidates that reproduces the failure, and returns its index.
   std::optional<u64> adopt_first_reproducing(u64 count,
                                              const std::function<RecordedRun(u64)>& make_candidate);
+  /// Makes try_candidates() try new seeds too, after the candidates' own.
+  void set_seeds_per_candidate(u64 seeds) { seeds_per_candidate_ = seeds; }
   /// Runs a pass over `candidates`. Returns true if one was adopted.
   bool try_candidates(std::string_view pass, const std::vector<RecordedRun>& candidates);
   /// Like try_candidates(), but skips candidates that are not shorter. For rewrites that also add
@@ -48,6 +50,7 @@ class ShrinkState {
   const ShrinkOptions& options_;
   SearchContext& context_;
   u64 runs_at_start_;  // runs used before this shrinker started
+  u64 seeds_per_candidate_ = 1;
 };
 
 }  // namespace snowflk::sim::search
