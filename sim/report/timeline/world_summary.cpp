@@ -116,6 +116,7 @@ WorldSummary summarize_world(const World& world) {
   summary.event = world.counters().events;
   summary.at = world.now();
   summary.healed = world.healed();
+  summary.sees_inside_nodes = world.cosimulation() == nullptr;
   for (const NodeId id : world.nodes()) {
     summary.nodes.push_back(summarize_node(world, id));
     for (const NodeId to : world.nodes()) {

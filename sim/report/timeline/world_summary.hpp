@@ -73,6 +73,7 @@ struct WorldSummary {
   u64 event = 0;
   VirtualTime at;
   bool healed = false;
+  bool sees_inside_nodes = true;
   std::vector<NodeSummary> nodes;
   std::vector<LinkSummary> links;  // only links that are not open
   std::vector<InFlightItem> in_flight;

@@ -30,6 +30,12 @@ std::string timer_text(const NodeSummary& node) {
 }
 
 void append_nodes(std::string& out, const WorldSummary& summary) {
+  if (!summary.sees_inside_nodes) {
+    for (const NodeSummary& node : summary.nodes) {
+      out += fmt::format("  {:<4} {}\n", name_of(node.node), node.standing);
+    }
+    return;
+  }
   out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", "node", "role",
                      "term", "vote", "leader", "log", "commit", "applied", "durable");
   for (const NodeSummary& node : summary.nodes) {
