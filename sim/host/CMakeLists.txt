@@ -18,6 +18,10 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
 endif()
 add_library(snowflk_host OBJECT ${sources} ${supervisor_sources})
 snowflk_join(snowflk_host supervisor supervisor)
+if(NOT SNOWFLK_SANITIZE)  # The supervisor is the only hot code here.
+  set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/joined/supervisor.0.cxx PROPERTIES
+    COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
+endif()
 foreach(target snowflk_host_run snowflk_host)
   target_link_libraries(${target} PRIVATE snowflk_core_options snowflk_warnings
     snowflk::dep::fmt snowflk::dep::json snowflk::dep::zlib)

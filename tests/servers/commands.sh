@@ -37,6 +37,7 @@ says 'prints: 2 127.1.0.2 n2 2 fresh 127.1.0.1,127.1.0.2 127.1.0.1 1=n1,2=n2 {x}
 stores=(short.json --server 'python3 odd_server.py stores synced' "${idle[@]}" --at 1h)
 green snowflk sim replay "${stores[@]}" --save-files files --dump-cores cores
 says 'n2: python3 (thread 101) waits in sleep()'
+never_says durable
 [ "$(cat files/n2/file)" = new ]
 readelf -h cores/* | grep -q 'CORE'
 exits 1 snowflk sim replay "${stores[@]}" --save-files files
@@ -54,7 +55,19 @@ says './missing: not found'
 exits 1 snowflk sim run short.json --server 'python3 odd_server.py deadlocks' --client resp:7000
 says 'no operation succeeds within'
 says 'futex'
+scenario request 1 '{"propose": ["GET", "twice"]}, {"run": "1s"}'
+exits 3 snowflk sim run request.json --server 'python3 odd_server.py replies_twice' \
+  --client resp:7000
+says 'valid_reply does not hold'
+
+# A client that cannot notice a bug gives no pass.
 exits 8 snowflk sim swarm --seeds 2 --server 'sleep 1d' --client 'sh idle_client.sh </dev/null'
+says 'the client has not read 1 of its keys'
+exits 8 snowflk sim swarm --seeds 2 --server 'sleep 1d' "${idle[@]}"
+says 'the client has never connected'
+
+green with_server short 'date +%F; sleep 1d' --date 2031-02-28
+says 'prints: 2031-02-28'
 
 # Wrong options
 exits 1 snowflk sim hunt --server true
@@ -63,4 +76,6 @@ exits 1 snowflk sim hunt --server true --client resp:0
 says 'expected a port'
 exits 1 snowflk sim hunt --server true --client resp:1 --faults drift
 exits 1 snowflk sim hunt --server true --client resp:1 --disk fat
+exits 1 snowflk sim hunt --server true --client resp:1 --date 2031-02-29
+says '--date: expected a day'
 exits 1 snowflk sim hunt --client resp:1

@@ -23,7 +23,7 @@ for name in "${names[@]}"; do
   cp "$top/$source" "tree/$source"
   code=0
   PATH=$work/tree/build/release/bin:$PATH "$simulator" sim hunt --runs 200 --failures none \
-    --disk strict --faults disk-errors,disk-full --server './serve.sh backups' \
+    --disk strict --faults disk-errors,disk-full --server './serve.sh maintenance' \
     --client resp:6379 >out 2>&1 || code=$?
   case $code in
     0) echo "$name survives: $(tail -n 1 out)"; survivors=$((survivors + 1)) ;;

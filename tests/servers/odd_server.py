@@ -34,6 +34,23 @@ def reads_clock():
     print("a clock read takes", second - first, "ns", flush=True)
 
 
+def replies_twice():
+    def serve(connection):
+        while request := connection.recv(4096):
+            connection.sendall(b"$-1\r\n" * (2 if b"twice" in request else 1))
+
+    server = socket.create_server(("", 7000))
+    while True:
+        threading.Thread(target=serve, args=(server.accept()[0],)).start()
+
+
+def reads_without_waiting():
+    write("file", "text", True)
+    descriptor = os.open("file", os.O_RDONLY)
+    for _ in range(100):
+        attempt("read", lambda: os.preadv(descriptor, [bytearray(4)], 0, os.RWF_NOWAIT))
+
+
 def calls_unknown():
     ctypes.CDLL(None).syscall(999)
 

@@ -33,13 +33,10 @@ passes none --faults clocks,disk-errors,disk-full
 tells members 4 'voters: 1,3,4'
 passes members --nodes 4
 
-tells backups 3 'prints: cluster=1 node=1 entries='
-passes backups
+tells maintenance 3 'prints: cluster=2 node=1 entries='
+passes maintenance
 
-# Certificates must be valid at the simulated date, so they are made there.
-scenario one 1 '{"run": "1s"}'
-green snowflk sim replay one.json --at 1h --save-files saved "${idle[@]}" --server \
-  'snowflk certs certs --cluster-id 1 --node 1=127.1.0.1 --node 2=127.1.0.2 --node 3=127.1.0.3
-   sleep 1d'
-mv saved/n1/certs .
-passes tls
+green snowflk certs certs --cluster-id 1 --node 1=127.1.0.1 --node 2=127.1.0.2 --node 3=127.1.0.3
+exits 1 snowflk sim swarm --seeds 1 --server './serve.sh tls' --client resp:6379
+says 'is not valid then, pass --date'
+passes tls --date "$(date -u -d tomorrow +%F)"

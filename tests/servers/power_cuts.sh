@@ -37,6 +37,10 @@ scenario at_rename 1 '{"crash": 1, "at": "before rename"}, {"after": "2s", "rest
 green with_server at_rename 'sleep 1; python3 odd_server.py stores rename_synced'
 says "finds 'old'"
 
+green with_server killed 'python3 odd_server.py reads_without_waiting'
+says 'read succeeds'
+says 'read fails: Resource temporarily unavailable'
+
 scenario full 1 '{"fill": 1}, {"run": "1.5s"}, {"free": 1}, {"run": "2s"}'
 green with_server full 'python3 odd_server.py writes'
 says 'write fails: No space left on device'

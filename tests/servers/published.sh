@@ -51,7 +51,7 @@ repeats() {  # repeats SERVER: 10 seeds give the same digests each time, whateve
 
 finds() {  # finds SERVER TEXT OPTION...: the shrunk story has at most three faults, and says TEXT
   options_of "$1"
-  exits 5 snowflk sim hunt --budget 2m "${options[@]}" "${@:3}"
+  exits 5 snowflk sim hunt --jobs 1 "${options[@]}" "${@:3}"
   exits 5 eval "$(offered 'to read its story')"
   says "$2"
   grep -q '^tested: .* faults=[0-3] ' out || fail 'the story has more than three faults'
@@ -70,9 +70,9 @@ repeats nats
 repeats zookeeper
 repeats pysyncobj
 repeats tokio
-finds old_etcd 'has just made a reply' --nodes 1
+finds old_etcd '.wal' --nodes 1
 finds nats 'loses unsynced bytes' --nodes 1
-finds redis 'switch-master' --no-faults kills,power-cuts,stops
+finds redis 'switch-master'
 finds one_read 'TCP splits them after'
 passes tokio 200
 passes etcd 200 --nodes 1

@@ -7,15 +7,27 @@ members=3
 
 change_members() { until snowflk member "$@" --at n1:6379; do sleep 0.3; done; }
 
-# A backup that was reported as complete must survive any crash.
+mark_complete() { touch "done.$1" && sync "done.$1" .; }
+
+# A backup or a restored directory that was reported as complete must survive any crash.
 take_backups() {
-  for backup in backup.*; do
-    [ ! -e "done.$backup" ] || snowflk inspect "$backup" >/dev/null || kill -ABRT $$
+  for copy in copy.*; do
+    [ ! -e "done.$copy" ] || snowflk inspect "$copy" >/dev/null || kill -ABRT $$
   done
   for number in 1 2; do
     sleep 1
-    backup=backup.$SIM_START.$number
-    ! snowflk backup data "$backup" || { touch "done.$backup" && sync "done.$backup" .; }
+    copy=copy.$SIM_START.$number
+    snowflk backup data "$copy" && mark_complete "$copy" &&
+      snowflk restore "$copy" "$copy.restored" --cluster-id 2 && mark_complete "$copy.restored"
+  done
+}
+
+# Obsolete values cause merges, after which a member that is behind needs a snapshot.
+overwrite_values() {
+  for _ in 1 2 3 4 5 6; do
+    redis-benchmark -h "$SIM_IP" -t set -c 1 -n 10 -d 100000 >/dev/null 2>&1
+    snowflk merge --at "$SIM_IP:6379"
+    sleep 1
   done
 }
 
@@ -30,7 +42,10 @@ case $job in
       done
     fi
     ;;
-  backups) [ "$SIM_ID" != 1 ] || take_backups & ;;
+  maintenance)
+    [ "$SIM_ID" != 2 ] || { sleep 0.5 && overwrite_values; } &
+    [ "$SIM_ID" != 1 ] || take_backups &
+    ;;
   tls)
     set -- "$@" --tls-ca certs/ca.crt --tls-cert "certs/node$SIM_ID.crt" \
       --tls-key "certs/node$SIM_ID.key" --tls-peers on --tls-clients off

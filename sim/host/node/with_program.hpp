@@ -19,6 +19,7 @@ struct ProgramOptions {
   std::string flag = "--node";              // the option that has given the command
   std::string client;                       // --client
   std::string disk;                         // --disk
+  std::string date;                         // --date
   std::vector<std::string> added_faults;    // --faults
   std::vector<std::string> removed_faults;  // --no-faults
 };

@@ -1,6 +1,7 @@
 #include "sim/host/server/with_server.hpp"
 
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -63,6 +64,18 @@ OrExit<void> read_client(const std::string& client, sim::ServerProgram& program)
   return {};
 }
 
+OrExit<Duration> read_date(const std::string& text) {
+  std::tm date{};
+  const char* const rest = ::strptime(text.c_str(), "%Y-%m-%d", &date);
+  const int day = date.tm_mday;
+  const std::time_t start = ::timegm(&date);  // It changes a day that the month lacks.
+  if (rest == nullptr || *rest != '\0' || date.tm_mday != day || start < 0 || date.tm_year >= 200) {
+    return usage_error("--date: expected a day from 1970-01-01 to 2099-12-31, found '{}'",
+                       sim::printable(text, 60));
+  }
+  return seconds(start);
+}
+
 }  // namespace
 
 Exit run_with_server(const Target& target, ProgramOptions& options, const Action& action) {
@@ -80,6 +93,12 @@ Exit run_with_server(const Target& target, ProgramOptions& options, const Action
   }
   words->insert(words->begin() + 2, {"--client", options.client});
   if (program.has_strict_disks) words->insert(words->end(), {"--disk", options.disk});
+  if (!options.date.empty()) {
+    const auto start_time = read_date(options.date);
+    if (!start_time) return start_time.error();
+    program.start_time = *start_time;
+    words->insert(words->end(), {"--date", options.date});
+  }
   for (std::size_t at = 0; const std::string_view name : sim::kServerFaultNames) {
     const bool is_wanted =
         at++ < sim::kDefaultServerFaultCount || std::ranges::count(options.added_faults, name) != 0;

@@ -21,7 +21,7 @@ MachineConditions conditions_of(const World& world, const Host& host) {
   const DiskOptions& disk = host.disk.options();
   const VirtualTime now = world.now();
   const Duration unix_time =
-      milliseconds(kWorldEpochMs) + Duration{now.value} + host.clock.wall_error(now);
+      program_of(world.options()).start_time + Duration{now.value} + host.clock.wall_error(now);
   MachineConditions conditions{
       .clock = host.clock,
       .wall_offset = unix_time - Duration{host.clock.monotonic(now).value},
@@ -74,6 +74,12 @@ bool has_crashed(u64 wait_status) {
   return (wait_status >= 4 && wait_status <= 8) || wait_status == 11;
 }
 
+bool is_users_certificate(std::string_view path) {
+  constexpr auto kSuffixes = std::to_array<std::string_view>({".crt", ".pem", ".p12", ".jks"});
+  return !path.starts_with("/usr/") && !path.starts_with("/etc/ssl/") &&
+         std::ranges::any_of(kSuffixes, [&](auto suffix) { return path.ends_with(suffix); });
+}
+
 }  // namespace
 
 ServerCluster::ServerCluster(const WorldOptions& options)
@@ -91,7 +97,7 @@ Response ServerCluster::exchange(const World& world, VirtualTime limit) {
       .limit = limit,
       .network = {network.delay_min, network.delay_mean, network.tail_ppm, network.loss_ppm},
       .commands = std::exchange(commands_, {})};
-  request.machines.emplace_back().wall_offset = milliseconds(kWorldEpochMs);
+  request.machines.emplace_back().wall_offset = program_->start_time;
   for (const Host& host : world.supervisor().hosts()) {
     request.machines.push_back(conditions_of(world, host));
     if (host.clients_partitioned) {
@@ -205,6 +211,9 @@ bool ServerCluster::handle_event(World& world, StepRecord& record) {
   switch (report.kind) {
     case Kind::output:
     case Kind::error_output: return on_output(world, report, record);
+    case Kind::connected:
+      has_client_connected_ = has_client_connected_ || report.machine == kClientMachine;
+      [[fallthrough]];
     case Kind::connection: return record_activity(record, ProgramActivity::connection, report.text);
     case Kind::loss:
       losses_.push_back(fmt::format("n{} at {}: {}", node.value,
@@ -354,6 +363,12 @@ std::string ServerCluster::describe_circumstances() const {
     text += fmt::format(
         "note: The programs have asked in vain for what is not simulated: {}. Most do without.\n",
         fmt::join(refusals_, ", "));
+  }
+  const auto certificate = std::ranges::find_if(outside_files_, is_users_certificate);
+  if (certificate != outside_files_.end() && program_->start_time == milliseconds(kWorldEpochMs)) {
+    text += fmt::format(
+        "note: The simulated date is 2023-11-14. If {} is not valid then, pass --date.\n",
+        printable(*certificate));
   }
   return text;
 }

@@ -35,6 +35,7 @@ class ServerCluster final : public Cosimulation {
   void start_client(const World& world);
   /// Tells the user's client to read everything back, and then to exit.
   void close_client_input() { commands_.push_back({.kind = Command::Kind::close_input}); }
+  [[nodiscard]] bool has_client_connected() const { return has_client_connected_; }
   [[nodiscard]] bool has_client_exited() const { return has_client_exited_; }
   [[nodiscard]] const ReadDiagnostics& history_diagnostics() const {
     return printed_history_.diagnostics();
@@ -69,6 +70,7 @@ class ServerCluster final : public Cosimulation {
   std::vector<MachineState> machines_;
   RespClient resp_client_;
   PrintedHistory printed_history_;
+  bool has_client_connected_ = false;
   bool has_client_exited_ = false;
   std::string event_text_;  // of the latest record
   std::vector<std::string> losses_;

@@ -25,6 +25,7 @@ struct ServerProgram {
   std::vector<std::string> environment;  // NAME=VALUE, for all programs
   std::vector<std::string_view> faults;
   bool has_strict_disks = false;
+  Duration start_time = milliseconds(kWorldEpochMs);  // since 1970
   Duration cpu_time_max;
   std::unique_ptr<server::SupervisorLink> (*start_supervisor)(const server::Setup&) = nullptr;
 };

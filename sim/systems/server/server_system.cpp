@@ -99,26 +99,12 @@ bool stop_server(World& world, const Fault& fault, StepRecord& /*record*/) {
   return false;
 }
 
-bool fill_server_disk(World& world, const Fault& fault, StepRecord& record) {
-  Host& host = target_host_of(world, fault, record);
-  if (host.disk_full) return false;
-  host.set_disk_full(true);
-  record.what = DiskFilled{};
-  world.ongoing().add({.fault = fault}, fault.length, world.event_context());
-  return true;
-}
-
-void free_server_disk(World& world, const Fault& fault, StepRecord& record) {
-  target_host_of(world, fault, record).set_disk_full(false);
-  record.what = DiskFilled{.over = true};
-}
-
 class ServerFaults final : public FaultModel {
  public:
   [[nodiscard]] const FaultEffect* fault_effect(FaultClass kind) const override {
     using enum FaultClass;
     static constexpr auto kOwnEffects = std::to_array<FaultEffect>(
-        {{stop, stop_server}, {disk_full, fill_server_disk, free_server_disk}});
+        {{stop, stop_server}, {disk_full, begin_full_disk, end_full_disk}});
     if (kind == message_type_loss || kind == forced_leader_change || kind == targeted) {
       return nullptr;
     }
@@ -167,9 +153,13 @@ class ServerChecks final : public Checks {
       warn("client_history", fmt::format("line {} of the client's history: {}", warning.line,
                                          printable(warning.what)));
     }
-    if (world.healed() && !program_of(world.options()).client_command.empty()) {
-      warn_if_unread(world.history());
+    if (program_of(world.options()).client_command.empty()) return;
+    if (!cluster_of(world).has_client_connected()) {
+      warn("no_connection",
+           "the client has never connected to a server, so its history says nothing about them. "
+           "Their addresses are in $SIM_PEERS");
     }
+    if (world.healed()) warn_if_unread(world.history());
   }
 
  private:
@@ -196,8 +186,8 @@ class ServerChecks final : public Checks {
     warn("unread_keys",
          fmt::format(
              "the client has not read {} of its keys, such as {}, after the faults stopped, so a "
-             "lost write would go "
-             "unnoticed. It should work until its standard input ends, and then read every key",
+             "lost write would go unnoticed. It should work until its standard input ends, and "
+             "then read every key",
              unread_keys.size(), printable(*unread_keys.begin(), 40)));
   }
 
@@ -283,7 +273,7 @@ const snowflk::sim::System& snowflk::sim::server_system() {
       .tuning = {.prefers_new_seeds = true,
                  .runs_per_determinism_check = 32,
                  .reruns_failures = true,
-                 .seeds_per_reduction = 4,
+                 .seeds_per_reduction = 6,
                  .records_final_reads = false,
                  .has_expensive_runs = true,
                  .scripts_only_faults = true}};

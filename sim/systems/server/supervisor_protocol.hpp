@@ -110,7 +110,8 @@ struct Report {
   enum class Kind : u8 {
     output,         // a line of standard output
     error_output,   // a line of standard error
-    connection,     // a TCP connection opens or fails
+    connected,      // A TCP connection to another machine opens.
+    connection,     // Such a connection fails, or splits a write.
     loss,           // what a power cut has lost
     disk_error,     // A call fails as asked. `number`: a DiskActionKind.
     refusal,        // A program has asked for something that is not simulated, and may cope.

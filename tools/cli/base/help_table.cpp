@@ -395,6 +395,7 @@ constexpr ValueName kValueNames[] = {
     {"--corpus", "DIR"},
     {"--count", "COUNT"},
     {"--data-dir", "DIR"},
+    {"--date", "YYYY-MM-DD"},
     {"--dir", "DIR"},
     {"--disk", "ext4|strict"},
     {"--distil", "FILE"},

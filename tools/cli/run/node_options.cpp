@@ -67,6 +67,10 @@ ActionMiddleware add_node_options(CLI::App& command) {
           "For --server: what a power cut keeps, as on ext4 or only as POSIX promises [ext4]")
       ->check(CLI::IsMember({"ext4", "strict"}))
       ->needs(server);
+  command
+      .add_option("--date", arguments->date,
+                  "For --server: the day on which each run begins [2023-11-14]")
+      ->needs(server);
   const auto add_faults = [&](const char* flag, std::vector<std::string>& names, const char* help) {
     command.add_option(flag, names, help)->delimiter(',')->allow_extra_args(false);
   };

@@ -1,33 +1,15 @@
-// The event queue of the simulation, and what every part of one machine shares.
+// What every part of one machine shares.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "sim/base/random.hpp"
 #include "sim/host/supervisor/base/errors.hpp"
+#include "sim/host/supervisor/base/timeline.hpp"
 #include "sim/host/supervisor/base/wait_queue.hpp"
-#include "sim/systems/server/supervisor_protocol.hpp"
 
 namespace snowflk::supervisor {
-
-using sim::VirtualTime;
-using sim::server::Report;
-
-struct Timeline {
-  VirtualTime now;
-  std::multimap<VirtualTime, std::function<void()>> events;  // in insertion order if simultaneous
-  std::vector<Report> reports;
-  Digest digest;
-  std::set<std::string> outside_files;  // those that have been reported
-
-  void after(Duration delay, std::function<void()> event) {
-    events.emplace(now + delay, std::move(event));
-  }
-};
 
 /// A reading of one of a machine's clocks.
 struct Deadline {

@@ -28,10 +28,14 @@ class WaitQueue {
   }
 
   void notify(u32 events = UINT32_MAX) {
-    for (auto& entry : std::exchange(waiters_, {})) {
+    if (waiters_.empty()) return;
+    auto notified = std::exchange(waiters_, {});  // A waiter may add another.
+    std::erase_if(notified, [events](const auto& entry) {
       const auto waiter = entry.lock();
-      if (waiter && waiter->on_change(events)) waiters_.push_back(std::move(entry));
-    }
+      return !waiter || !waiter->on_change(events);
+    });
+    notified.insert(notified.end(), waiters_.begin(), waiters_.end());
+    waiters_ = std::move(notified);
   }
 
  private:

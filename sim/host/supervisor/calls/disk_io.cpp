@@ -53,7 +53,7 @@ void apply_sync(Machine& machine, std::span<const InodePtr> inodes) {
 
 UserBuffers::UserBuffers(const Thread& thread, Address address, std::size_t size)
     : thread_(&thread), size_(std::min(size, kTransferBytesMax)) {
-  parts_.push_back({address, address + size_});
+  single_ = {address, address + size_};
 }
 
 UserBuffers UserBuffers::from_vector(const Thread& thread, Address array, u64 count) {
@@ -62,7 +62,7 @@ UserBuffers UserBuffers::from_vector(const Thread& thread, Address array, u64 co
   for (const auto& [address, size] : thread.load_array<std::array<u64, 2>>(array, count)) {
     require(size <= INT64_MAX, EINVAL);
     const u64 taken = std::min(size, kTransferBytesMax - buffers.size_);
-    buffers.parts_.push_back({address, address + taken});
+    buffers.vector_.push_back({address, address + taken});
     buffers.size_ += taken;
   }
   return buffers;
@@ -70,17 +70,18 @@ UserBuffers UserBuffers::from_vector(const Thread& thread, Address array, u64 co
 
 std::string UserBuffers::read(u64 offset, u64 size_max) const {
   std::string bytes;
-  for (const ByteRange part : parts_) {
+  for (const ByteRange part : parts()) {
     const u64 skipped = std::min(offset, part.end - part.begin);
     offset -= skipped;
-    bytes += thread_->tracee.read(
+    std::string more = thread_->tracee.read(
         part.begin + skipped, std::min(part.end - part.begin - skipped, size_max - bytes.size()));
+    bytes = bytes.empty() ? std::move(more) : std::move(bytes) + more;
   }
   return bytes;
 }
 
 void UserBuffers::write(u64 offset, std::string_view bytes) const {
-  for (const ByteRange part : parts_) {
+  for (const ByteRange part : parts()) {
     const u64 skipped = std::min(offset, part.end - part.begin);
     const std::string_view written = bytes.substr(0, part.end - part.begin - skipped);
     offset -= skipped;

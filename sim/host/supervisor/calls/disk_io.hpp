@@ -21,8 +21,13 @@ class UserBuffers {
   void write(u64 offset, std::string_view bytes) const;
 
  private:
+  [[nodiscard]] std::span<const ByteRange> parts() const {
+    return vector_.empty() ? std::span{&single_, 1} : std::span{vector_};
+  }
+
   const Thread* thread_;
-  std::vector<ByteRange> parts_;
+  ByteRange single_;  // unless there is a vector
+  std::vector<ByteRange> vector_;
   u64 size_ = 0;
 };
 

@@ -156,8 +156,9 @@ Result wait_for_epoll(Thread& thread, int descriptor, Address events, int count_
   const auto ready =
       held_file<Epoll>(thread, descriptor, EINVAL).take_ready(static_cast<std::size_t>(count_max));
   thread.store_array(events, ready);
-  thread.call.polled_files = {thread.call.file};
-  return ready.empty() ? wait_for_polled_files(thread, timeout) : std::ssize(ready);
+  if (!ready.empty()) return std::ssize(ready);
+  thread.call.file->waiters().add(thread.shared_from_this());
+  return wait_for_polled_files(thread, timeout);
 }
 
 Result sys_epoll_pwait(Thread& thread, int descriptor, Address events, int count_max, int ms,

@@ -63,10 +63,9 @@ Result receive(Thread& thread, File& file, const UserBuffers& buffers, Transfer&
 /// Lets the engine crash a server right after it has sent something to a client.
 void report_reply(Thread& thread, const File& file) {
   Hardware& hardware = thread.machine().hardware;
+  if (!hardware.conditions.reports_effects) return;
   const auto* const socket = dynamic_cast<const TcpSocket*>(&file);
-  if (!hardware.conditions.reports_effects || socket == nullptr || socket->peer_address().empty()) {
-    return;
-  }
+  if (socket == nullptr || socket->peer_address().empty()) return;
   if (machine_with(Endpoint::from(socket->peer_address()).ip) != sim::server::kClientMachine) {
     return;
   }
@@ -110,7 +109,7 @@ Result transfer_bytes(Thread& thread, Direction direction, int descriptor,
                       bool syncs = false) {
   require(offset.value_or(0) >= 0, EINVAL);
   File& file = held_file(thread, descriptor);
-  auto* const on_disk = dynamic_cast<DiskFile*>(&file);
+  auto* const on_disk = file.is_pollable ? nullptr : dynamic_cast<DiskFile*>(&file);
   require(!offset || !file.is_pollable, ESPIPE);
   require(direction == Direction::in ? file.is_readable() : file.is_writable(), EBADF);
   if (on_disk != nullptr) {
@@ -148,7 +147,12 @@ template <Direction kDirection>
 Result sys_vector_with_flags(Thread& thread, int descriptor, Address array, u64 count, i64 offset) {
   constexpr u64 kSyncFlags = RWF_DSYNC | RWF_SYNC;
   const u64 flags = static_cast<u32>(sixth_argument(thread));
-  require((flags & ~(kSyncFlags | RWF_HIPRI)) == 0, EOPNOTSUPP);
+  const bool reads_file =
+      kDirection == Direction::in && S_ISREG(held_file(thread, descriptor).type);
+  require((flags & ~(kSyncFlags | RWF_HIPRI | (reads_file ? RWF_NOWAIT : 0U))) == 0, EOPNOTSUPP);
+  const bool is_evicted =
+      (flags & RWF_NOWAIT) != 0 && thread.machine().hardware.disk_latency.chance({1, 8});
+  if (is_evicted) return -EAGAIN;
   return transfer_bytes(
       thread, kDirection, descriptor, UserBuffers::from_vector(thread, array, count),
       offset == -1 ? std::nullopt : std::optional{offset}, (flags & kSyncFlags) != 0);
@@ -176,7 +180,9 @@ Result sys_sendfile(Thread& thread, int target, int source, Address offset_addre
 
 Socket& socket_for_transfer(Thread& thread, int descriptor, int flags) {
   if ((flags & MSG_OOB) != 0) throw Limit{"urgent TCP data is not simulated"};
-  return held_file<Socket>(thread, descriptor, ENOTSOCK);
+  File& file = held_file(thread, descriptor);
+  require(S_ISSOCK(file.type), ENOTSOCK);
+  return static_cast<Socket&>(file);
 }
 
 Transfer outgoing_transfer(const Thread& thread, const Socket& socket, int flags, Address address,

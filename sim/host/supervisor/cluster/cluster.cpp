@@ -68,14 +68,11 @@ sim::server::Response Cluster::run(const sim::server::Request& request) {
   }
   // A report ends the turn once all events of its instant have run.
   VirtualTime end = timeline_.reports.empty() ? request.limit : request.now;
-  auto& events = timeline_.events;
-  while (!events.empty() && events.begin()->first < end) {
-    timeline_.now = events.begin()->first;
-    events.extract(events.begin()).mapped()();
-    const auto is_urgent = [](const Report& report) {
-      return report.kind != Report::Kind::outside_file;
-    };
-    if (std::ranges::any_of(timeline_.reports, is_urgent)) end = timeline_.now + nanoseconds(1);
+  for (std::size_t seen = 0; timeline_.run_next_event(end);) {
+    for (; seen < timeline_.reports.size(); ++seen) {
+      if (timeline_.reports[seen].kind == Report::Kind::outside_file) continue;
+      end = timeline_.now + nanoseconds(1);
+    }
   }
   return {end, std::exchange(timeline_.reports, {}), timeline_.digest.finished().low};
 }

@@ -80,7 +80,7 @@ class Network {
   };
 
   void deliver(Segment segment, VirtualTime at) {
-    timeline_.events.emplace(at, [this, arriving = std::move(segment)] {
+    timeline_.at(at, [this, arriving = std::move(segment)] {
       const Port& port = ports_[arriving.receiver];
       if (port.hardware->has_power) port.receive(arriving);
     });

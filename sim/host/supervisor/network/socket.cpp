@@ -7,12 +7,16 @@
 namespace snowflk::supervisor {
 
 int SocketOptions::get(int level, int name) const {
-  static const std::map<std::pair<int, int>, int> kDefaults{
-      {{SOL_SOCKET, SO_SNDBUF}, 208 << 10}, {{SOL_SOCKET, SO_RCVBUF}, 208 << 10},
-      {{SOL_SOCKET, SO_RCVLOWAT}, 1},       {{SOL_SOCKET, SO_SNDLOWAT}, 1},
-      {{IPPROTO_IP, IP_TTL}, 64},           {{IPPROTO_TCP, TCP_MAXSEG}, 1460},
-      {{IPPROTO_TCP, TCP_KEEPIDLE}, 7200},  {{IPPROTO_TCP, TCP_KEEPINTVL}, 75},
-      {{IPPROTO_TCP, TCP_KEEPCNT}, 9},      {{IPPROTO_TCP, TCP_SYNCNT}, 6}};
+  static const std::map<std::pair<int, int>, int> kDefaults{{{SOL_SOCKET, SO_SNDBUF}, kBufferBytes},
+                                                            {{SOL_SOCKET, SO_RCVBUF}, kBufferBytes},
+                                                            {{SOL_SOCKET, SO_RCVLOWAT}, 1},
+                                                            {{SOL_SOCKET, SO_SNDLOWAT}, 1},
+                                                            {{IPPROTO_IP, IP_TTL}, 64},
+                                                            {{IPPROTO_TCP, TCP_MAXSEG}, 1460},
+                                                            {{IPPROTO_TCP, TCP_KEEPIDLE}, 7200},
+                                                            {{IPPROTO_TCP, TCP_KEEPINTVL}, 75},
+                                                            {{IPPROTO_TCP, TCP_KEEPCNT}, 9},
+                                                            {{IPPROTO_TCP, TCP_SYNCNT}, 6}};
   if (const std::string* value = find(level, name)) return value_from<int>(*value);
   const auto found = kDefaults.find({level, name});
   return found == kDefaults.end() ? 0 : found->second;

@@ -15,7 +15,11 @@ namespace snowflk::supervisor {
 /// The options that a program has set, by level and name.
 class SocketOptions {
  public:
-  void set(int level, int name, std::string value) { values_[{level, name}] = std::move(value); }
+  void set(int level, int name, std::string value) {
+    if (level == SOL_SOCKET && name == SO_SNDBUF) send_buffer_bytes_ = value_from<u32>(value);
+    if (level == SOL_SOCKET && name == SO_RCVBUF) receive_buffer_bytes_ = value_from<u32>(value);
+    values_[{level, name}] = std::move(value);
+  }
   /// Returns null if the option has its default.
   [[nodiscard]] const std::string* find(int level, int name) const {
     const auto found = values_.find({level, name});
@@ -23,12 +27,17 @@ class SocketOptions {
   }
   /// The value of an integer option, or its default.
   [[nodiscard]] int get(int level, int name) const;
+  /// A faster get() for SO_SNDBUF and SO_RCVBUF, which each transfer needs.
   [[nodiscard]] std::size_t buffer_bytes(int name) const {
-    return static_cast<std::size_t>(get(SOL_SOCKET, name));
+    return name == SO_SNDBUF ? send_buffer_bytes_ : receive_buffer_bytes_;
   }
 
  private:
+  static constexpr int kBufferBytes = 208 << 10;
+
   std::map<std::pair<int, int>, std::string> values_;
+  u32 send_buffer_bytes_ = kBufferBytes;
+  u32 receive_buffer_bytes_ = kBufferBytes;
 };
 
 class Socket : public File {

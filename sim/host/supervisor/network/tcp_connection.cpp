@@ -52,7 +52,7 @@ void TcpConnection::receive(const Segment& segment) {
 }
 
 void TcpConnection::establish() {
-  if (state_ == State::connecting) report("connects to {}");
+  if (state_ == State::connecting) report("connects to {}", Report::Kind::connected);
   state_ = State::open;
   was_established_ = true;
   is_timer_running_ = false;
@@ -115,10 +115,11 @@ void TcpConnection::send(Kind kind, u64 sequence, std::string bytes, bool is_las
 }
 
 void TcpConnection::transmit() {
-  const bool is_remote = route_.sender != route_.receiver;
+  const bool may_split =
+      route_.sender != route_.receiver && network_.conditions.delay_mean != Duration{};
   while (sent_ < std::min(output_end(), peer_window_end_)) {
     u64 size = std::min(std::min(output_end(), peer_window_end_) - sent_, kSegmentBytesMax);
-    const bool splits = is_remote && size > 1 && hardware_.network.chance(kSplitShare);
+    const bool splits = may_split && size > 1 && hardware_.network.chance(kSplitShare);
     if (splits) {
       const u64 whole = std::exchange(size, 1 + hardware_.network.below(size - 1));
       hardware_.report(Report::Kind::connection,
@@ -293,11 +294,11 @@ void TcpConnection::close(int error) {
 }
 
 /// The port of a connecting end is arbitrary, so only its machine is named.
-void TcpConnection::report(std::string_view what) const {
+void TcpConnection::report(std::string_view what, Report::Kind kind) const {
   if (!is_reported || is_orphan_ || route_.sender == route_.receiver) return;
   const std::string peer = route_.kind == Kind::syn ? route_.destination.text()
                                                     : sim::server::machine_name(route_.receiver);
-  hardware_.report(Report::Kind::connection, fmt::format(fmt::runtime(what), peer));
+  hardware_.report(kind, fmt::format(fmt::runtime(what), peer));
 }
 
 }  // namespace snowflk::supervisor

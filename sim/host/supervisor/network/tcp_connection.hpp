@@ -62,7 +62,7 @@ class TcpConnection : public std::enable_shared_from_this<TcpConnection> {
   void on_idle_check();
   void after(Duration delay, u64 TcpConnection::* generation, void (TcpConnection::*action)());
   void close(int error);
-  void report(std::string_view what) const;
+  void report(std::string_view what, Report::Kind kind = Report::Kind::connection) const;
 
   Hardware& hardware_;
   Network& network_;

@@ -16,7 +16,7 @@ constexpr u32 kIdleCallsAtFullSpeed = 32;
 constexpr u32 kBackOffDoublingsMax = 10;  // about a millisecond
 
 void wake_at(Thread& thread, VirtualTime time) {
-  thread.machine().hardware.timeline.events.emplace(
+  thread.machine().hardware.timeline.at(
       time, [weak = thread.weak_from_this(), count = thread.block_count] {
         if (const ThreadPtr waiter = weak.lock(); waiter && waiter->block_count == count) {
           waiter->on_change(0);

@@ -33,7 +33,7 @@ InodePtr link_to(std::string target) {
   return inode;
 }
 
-InodePtr directory_of(std::function<Entries()> generate = {}) {
+InodePtr directory_of(std::function<Entries(std::string_view)> generate = {}) {
   InodePtr inode = FileSystem::make_generated(S_IFDIR | 0777);
   inode->generate_entries = std::move(generate);
   return inode;
@@ -84,39 +84,64 @@ Entries descriptor_entries(const Process& process) {
   return entries;
 }
 
-Entries process_entries(const ProcessPtr& process) {
-  const auto file = [&](auto describe) {
-    return generated_file([=] { return describe(*process); });
+std::string status_text(const Process& process) {
+  return fmt::format(
+      "Name:\t{0}\nState:\tS (sleeping)\nTgid:\t{1}\nPid:\t{1}\n"
+      "VmSize:\t{2} kB\nVmRSS:\t{2} kB\nThreads:\t{3}\n",
+      process.threads[0]->name, process.id, kResidentPages * 4, process.threads.size());
+}
+
+Entries thread_entries(const Process& process) {
+  Entries entries;
+  for (const ThreadPtr& thread : process.threads) {
+    entries[std::to_string(thread->id)] = link_to(fmt::format("/proc/{}", process.id));
+  }
+  return entries;
+}
+
+// Some servers read their own statistics ten times a second, so only the wanted entry is made.
+Entries process_entries(const ProcessPtr& process, std::string_view wanted) {
+  Entries entries;
+  const auto add = [&](const char* name, const auto& make) {
+    if (!process->wait_status && (wanted.empty() || wanted == name)) entries[name] = make();
   };
-  const auto status = [](const Process& it) {
-    return fmt::format(
-        "Name:\t{0}\nState:\tS (sleeping)\nTgid:\t{1}\nPid:\t{1}\nVmSize:\t{2} kB\nVmRSS:\t{2} "
-        "kB\nThreads:\t{3}\n",
-        it.threads[0]->name, it.id, kResidentPages * 4, it.threads.size());
+  const auto add_file = [&](const char* name, std::string (*describe)(const Process&)) {
+    add(name, [&] { return generated_file([=] { return describe(*process); }); });
   };
-  const auto threads = [process] {
-    Entries entries;
-    for (const ThreadPtr& thread : process->threads) {
-      entries[std::to_string(thread->id)] = link_to(fmt::format("/proc/{}", process->id));
-    }
-    return entries;
+  const auto add_directory = [&](const char* name, Entries (*list)(const Process&)) {
+    add(name, [&] { return directory_of([=](std::string_view) { return list(*process); }); });
   };
-  if (process->wait_status) return {};
-  return {{"exe", link_to(process->executable)},
-          {"cwd", link_to(process->directory->path())},
-          {"root", link_to("/")},
-          {"mounts", link_to("/proc/mounts")},
-          {"comm", text_file(process->threads[0]->name + '\n')},
-          {"statm", text_file(fmt::format("{0} {0} 0 0 0 0 0\n", kResidentPages))},
-          {"auxv", text_file(std::string{
-                       as_text(std::as_bytes(std::span{process->memory->auxiliary_vector}))})},
-          {"cmdline", file([](const Process& it) { return null_terminated(it.arguments); })},
-          {"environ", file([](const Process& it) { return null_terminated(it.environment); })},
-          {"maps", file(maps_text)},
-          {"stat", file(stat_text)},
-          {"status", file(status)},
-          {"fd", directory_of([process] { return descriptor_entries(*process); })},
-          {"task", directory_of(threads)}};
+  add("exe", [&] { return link_to(process->executable); });
+  add("cwd", [&] { return link_to(process->directory->path()); });
+  add("root", [] { return link_to("/"); });
+  add("mounts", [] { return link_to("/proc/mounts"); });
+  add("comm", [&] { return text_file(process->threads[0]->name + '\n'); });
+  add("statm", [] { return text_file(fmt::format("{0} {0} 0 0 0 0 0\n", kResidentPages)); });
+  add("auxv", [&] {
+    const auto bytes = std::as_bytes(std::span{process->memory->auxiliary_vector});
+    return text_file(std::string{as_text(bytes)});
+  });
+  add_file("cmdline", [](const Process& it) { return null_terminated(it.arguments); });
+  add_file("environ", [](const Process& it) { return null_terminated(it.environment); });
+  add_file("maps", maps_text);
+  add_file("stat", stat_text);
+  add_file("status", status_text);
+  add_directory("fd", descriptor_entries);
+  add_directory("task", thread_entries);
+  return entries;
+}
+
+Entries proc_entries(const Machine& machine, std::string_view wanted) {
+  Entries entries;
+  if (machine.current) {
+    entries["self"] = entries["thread-self"] =
+        link_to(std::to_string(machine.current->process->id));
+  }
+  for (const auto& [id, process] : machine.processes) {
+    if (!wanted.empty() && wanted != std::to_string(id)) continue;
+    entries[std::to_string(id)] = directory_of(std::bind_front(process_entries, process));
+  }
+  return entries;
 }
 
 std::string random_uuid(Hardware& hardware) {
@@ -128,18 +153,7 @@ std::string random_uuid(Hardware& hardware) {
 
 void install_proc(Machine& machine) {
   FileSystem& files = machine.files;
-  files.install("/proc", directory_of([&machine] {
-                  Entries entries;
-                  if (machine.current) {
-                    entries["self"] = entries["thread-self"] =
-                        link_to(std::to_string(machine.current->process->id));
-                  }
-                  for (const auto& [id, process] : machine.processes) {
-                    entries[std::to_string(id)] =
-                        directory_of([held = process] { return process_entries(held); });
-                  }
-                  return entries;
-                }));
+  files.install("/proc", directory_of(std::bind_front(proc_entries, std::cref(machine))));
   std::string cpu_info;
   std::string cpu_times = "cpu  0 0 0 0 0 0 0 0 0 0\n";
   for (u32 core = 0; core < kCoreCount; ++core) {

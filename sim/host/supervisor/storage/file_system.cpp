@@ -72,7 +72,7 @@ InodePtr FileSystem::look_up(const InodePtr& directory, std::string_view name) {
     if (const auto found = entries->find(name); found != entries->end()) return found->second;
   }
   if (directory->generate_entries) {
-    return adopt(directory, name, directory->generate_entries()[std::string{name}]);
+    return adopt(directory, name, directory->generate_entries(name)[std::string{name}]);
   }
   const bool borrows = !directory->borrowed_path.empty();
   const std::string& base = borrows ? directory->borrowed_path : directory->outside_path;
@@ -123,7 +123,7 @@ Location FileSystem::resolve_from(InodePtr directory, std::string_view path, Res
 }
 
 std::vector<std::pair<std::string, InodePtr>> FileSystem::list(const InodePtr& directory) {
-  Entries entries = directory->generate_entries ? directory->generate_entries() : Entries{};
+  Entries entries = directory->generate_entries ? directory->generate_entries({}) : Entries{};
   entries.insert(directory->entries.begin(), directory->entries.end());
   if (directory->borrowed_path.empty() && directory->lists_outside_entries) {
     entries.insert(directory->outside_entries.begin(), directory->outside_entries.end());

@@ -51,7 +51,8 @@ struct Inode {
   /// Set if names lead to links to those of this real directory. They are not listed.
   std::string borrowed_path;
   bool lists_outside_entries = true;
-  std::function<Entries()> generate_entries;
+  /// Returns all entries if `wanted` is empty. Otherwise it may omit those with other names.
+  std::function<Entries(std::string_view wanted)> generate_entries;
 
   // Other kinds:
   std::unique_ptr<FileData> data;

@@ -42,7 +42,7 @@ class Timer final : public Waiter, public std::enable_shared_from_this<Timer> {
   void schedule() {
     generation_ += 1;
     if (deadline_.reading == kNever) return;
-    hardware_.timeline.events.emplace(
+    hardware_.timeline.at(
         hardware_.when(deadline_), [weak = weak_from_this(), generation = generation_] {
           if (const auto timer = weak.lock(); timer && timer->generation_ == generation) {
             timer->expire();
