@@ -9,6 +9,9 @@ exits 8 odd counts --node-timeout 2s
 says 'without a system call'
 exits 8 snowflk sim run short.json --server 'python3 odd_server.py spins' --client resp:7000
 says 'a thread spins'
+scenario long 1 '{"run": "20s"}'  # At a microsecond for each call, that would take minutes.
+green timeout 2m snowflk sim run --no-strict long.json "${idle[@]}" \
+  --server 'python3 odd_server.py calls_for_ever'
 exits 8 odd calls_unknown
 says 'system call 999 of x86_64 is not simulated'
 exits 8 odd sends_udp

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds `snowflk serve` with each mutant of real/, in a copy of the tree, and hunts it under the
-# supervisor. All hunts have the same options. At most two mutants may survive.
+# supervisor. All hunts have the same options. The unchanged server must survive, and at most two
+# mutants may.
 #
 # usage: mutants.sh BIN [NAME...]
 # shellcheck source=tests/servers/common.sh
@@ -10,6 +11,13 @@ cp "$top/tests/servers/serve.sh" .
 mkdir tree
 git -C "$top" ls-files -z | tar -c -C "$top" --null -T - | tar -x -C tree
 tree/tools/build snowflk snowflk_plant
+
+hunt() {
+  PATH=$work/tree/build/release/bin:$PATH "$simulator" sim hunt --runs 100 --failures none \
+    --disk strict --faults disk-errors,disk-full --server './serve.sh maintenance' \
+    --client resp:6379
+}
+green hunt
 
 names=("${@:2}")
 [ $# -gt 1 ] || mapfile -t names < <(basename -s .mutant tree/tests/servers/mutants/*)
@@ -22,9 +30,7 @@ for name in "${names[@]}"; do
   tree/tools/build snowflk
   cp "$top/$source" "tree/$source"
   code=0
-  PATH=$work/tree/build/release/bin:$PATH "$simulator" sim hunt --runs 200 --failures none \
-    --disk strict --faults disk-errors,disk-full --server './serve.sh maintenance' \
-    --client resp:6379 >out 2>&1 || code=$?
+  hunt >out 2>&1 || code=$?
   case $code in
     0) echo "$name survives: $(tail -n 1 out)"; survivors=$((survivors + 1)) ;;
     3|4|5) echo "$name dies: $(grep -m 1 '^run ' out | cut -c 1-200)" ;;

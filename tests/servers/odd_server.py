@@ -29,6 +29,11 @@ def counts():
         pass
 
 
+def calls_for_ever():
+    while os.getppid():
+        pass
+
+
 def reads_clock():
     first, second = time.monotonic_ns(), time.monotonic_ns()
     print("a clock read takes", second - first, "ns", flush=True)

@@ -25,7 +25,7 @@ take_backups() {
 # Obsolete values cause merges, after which a member that is behind needs a snapshot.
 overwrite_values() {
   for _ in 1 2 3 4 5 6; do
-    redis-benchmark -h "$SIM_IP" -t set -c 1 -n 10 -d 100000 >/dev/null 2>&1
+    head -c 100000 /dev/zero | redis-cli -h "$SIM_IP" -r 10 -x set filler >/dev/null 2>&1
     snowflk merge --at "$SIM_IP:6379"
     sleep 1
   done

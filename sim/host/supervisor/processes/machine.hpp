@@ -190,6 +190,7 @@ struct Machine {
   std::vector<ThreadPtr> runnable;
   ThreadPtr current;
   bool is_step_scheduled = false;
+  VirtualTime calls_paid_until;  // when its calls so far would have ended at the sustained rate
   Instant last_clock_reading = kDistantPast;
 };
 

@@ -147,6 +147,18 @@ Duration step(Thread& thread) {
   return run_to_next_call(thread, result);
 }
 
+/// A loop that makes calls for ever, such as one that ignores the end of a stream, would take
+/// twenty real seconds for each virtual one. So a machine becomes slow after a long burst of calls.
+Duration throttled(Machine& machine, Duration spent) {
+  constexpr Duration kSustainedCallTime = microseconds(200);
+  constexpr i64 kBurstCalls = 100'000;
+  if (spent == Duration{}) return spent;
+  const VirtualTime now = machine.hardware.timeline.now;
+  machine.calls_paid_until = std::max(machine.calls_paid_until, now) + kSustainedCallTime;
+  const bool is_burst_over = machine.calls_paid_until - now > kSustainedCallTime * kBurstCalls;
+  return is_burst_over ? std::max(spent, kSustainedCallTime) : spent;
+}
+
 void run_step(Machine& machine) {
   if (machine.runnable.empty() || machine.hardware.conditions.is_paused) {
     machine.is_step_scheduled = false;
@@ -163,7 +175,8 @@ void run_step(Machine& machine) {
   const ThreadPtr thread = machine.current;
   const ProcessPtr process = thread->process->shared_from_this();
   try {
-    machine.hardware.timeline.after(step(*thread), [&machine] { run_step(machine); });
+    const Duration spent = throttled(machine, step(*thread));
+    machine.hardware.timeline.after(spent, [&machine] { run_step(machine); });
   } catch (const Limit& limit) {
     machine.hardware.report(Report::Kind::limit, thread->name + ": " + limit.what());
   }

@@ -1,8 +1,8 @@
 // Which thread of a machine runs, and how virtual time passes while it does.
 //
 // Computing takes no time. Each system call takes a microsecond, so that faults can fall between
-// any two. A call that must wait returns kBlocked, and its handler runs again when the thread
-// wakes, which may be early.
+// any two, and longer after a burst. A call that must wait returns kBlocked, and its handler runs
+// again when the thread wakes, which may be early.
 #pragma once
 
 #include <optional>
