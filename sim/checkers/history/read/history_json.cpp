@@ -196,6 +196,10 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
     const bool is_exec =
         kv::equals_ignore_case(as_bytes(without_session_prefix(words).front()), "snowflk.exec");
     if (is_exec && reply == reply::kNil) reply = reply::kAborted;
+    // Most client libraries return a status as a string. A plain SET has no other reply.
+    const bool is_plain_set =
+        words.size() == 3 && kv::equals_ignore_case(as_bytes(words[0]), "set");
+    if (is_plain_set && reply == "$2\r\nOK\r\n") reply = reply::kOk;
   }
   return events.finish(event, reply);
 }

@@ -98,6 +98,13 @@ TEST_CASE("our own format is one JSON object per event") {
         "\"time\":1000000}\n");
 }
 
+TEST_CASE("the reply of a plain SET may be written as a string") {
+  const std::string set = R"({"process":0,"type":"invoke","f":"SET","args":["x","1"]}
+{"process":0,"type":"ok","f":"SET","reply":)";
+  CHECK(verdict_of(set + R"("OK"})") == verdict_of(set + R"({"status":"OK"}})"));
+  CHECK(verdict_of(set + R"("OK"})") != verdict_of(set + R"("NO"})"));
+}
+
 TEST_CASE("a Knossos history of a register is checked") {
   const std::string good = R"(; a comment
 {:process 0, :type :invoke, :f :write, :value 1}
