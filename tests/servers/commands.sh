@@ -46,6 +46,7 @@ exits 1 snowflk sim replay "${stores[@]}" --save-files files
 exits 3 with_server short 'python3 odd_server.py crashes'
 says 'server_exit does not hold: n'
 says 'killed by SIGSEGV'
+exits 3 snowflk sim run short.json --server 'python3 odd_server.py crashes' --client resp:7000
 exits 3 snowflk sim run short.json --server 'sleep 1d' --client 'sh idle_client.sh; exit 3'
 says 'the client fails: its command exits with status 3'
 exits 1 snowflk sim run short.json --server 'sleep 1d' --client 'echo hello'
@@ -66,6 +67,27 @@ says 'the client has not read 1 of its keys'
 exits 8 snowflk sim swarm --seeds 2 --server 'sleep 1d' "${idle[@]}"
 says 'the client has never connected'
 
+scenario restart 1 '{"power_cut": 1}, {"restart": 1}'
+exits 8 snowflk sim run restart.json --seeds 1..2 --server 'redis-server --protected-mode no' \
+  --client resp:6379
+says 'nothing was written before the faults stopped'
+
+# The reasons for a failed start
+exits 1 snowflk sim run restart.json --server redis-server --client resp:6379
+says 'the last error reply: DENIED'
+exits 1 snowflk sim run restart.json --server 'redis-server --bind 127.0.0.1' --client resp:6379
+says 'cannot connect to n1:6379'
+says '127.0.0.1:6379 (which other machines cannot reach)'
+echo 'not a database' >dump.rdb
+exits 1 snowflk sim run restart.json --server redis-server --client resp:6379
+says 'have found dump.rdb where you started snowflk'
+rm dump.rdb
+
+# Without power cuts, a server needs no sync.
+green snowflk sim swarm --seeds 13..40 --nodes 1 --no-faults power-cuts "${kv[@]}"
+
+(mkdir below && cd below && cp ../short.json ../idle_client.sh . &&
+  green with_server short 'python3 ../odd_server.py reads_clock')
 green with_server short 'date +%F; sleep 1d' --date 2031-02-28
 says 'prints: 2031-02-28'
 

@@ -24,6 +24,8 @@ for change in "echo changed >$work/outside.txt" "rm $work/outside.txt" "mv $work
   with_server short "$change; exec sleep 1d" >out 2>&1 || true
   [ "$(cat outside.txt)" = kept ] || fail "$change has changed a real file"
 done
+exits 8 with_server short 'echo more >>outside.txt; exec sleep 1d'
+says 'exists outside the simulation'
 green with_server short "echo changed >outside.txt; touch new $work/new /tmp/new.$$; exec sleep 1d"
 [[ $(cat outside.txt) = kept && ! -e new && ! -e /tmp/new.$$ ]] || fail 'a real file has changed'
 

@@ -26,6 +26,13 @@ std::string hash_of_path(const std::string& path) {
   return error ? std::string{kMissingInput} : fmt::format("{:08x}", static_cast<u32>(sum));
 }
 
+std::string describe_input(const std::string& name) {
+  if (name == "$PYTHONPATH") return "the directory where snowflk is started, or $PYTHONPATH";
+  std::error_code error;
+  const bool is_directory = std::filesystem::is_directory(name, error);
+  return (is_directory ? "the list of files in " : "") + sim::printable(name);
+}
+
 }  // namespace
 
 InputHashes hash_inputs(const Target& target, const std::vector<std::string>& outside_files) {
@@ -56,7 +63,7 @@ std::string describe_changed_inputs(const Target& target, const InputHashes& rec
       continue;
     }
     text += fmt::format("{} since the recording: {}\n", hash == kMissingInput ? "gone" : "changed",
-                        sim::printable(name));
+                        describe_input(name));
   }
   return count > kLinesMax
              ? text + fmt::format("and {} more inputs have changed\n", count - kLinesMax)

@@ -146,7 +146,10 @@ WorldSummary summarize_world(const World& world) {
                                             .asks = truncated_command_text(history, operation),
                                             .since = operation.invoked_at});
   }
-  summary.answered = world.clients().answered();
+  summary.answered = summary.sees_inside_nodes
+                         ? world.clients().answered()
+                         : static_cast<u64>(std::ranges::count(history.operations(), Outcome::ok,
+                                                               &Operation::outcome));
   summary.digest = world.digest();
   summary.state = state::digest_of(world);
   return summary;

@@ -85,6 +85,7 @@ std::optional<std::string> RespClient::receive(World& world, u64 connection,
                          printable(unparsed, 80));
     }
     if (*length == 0) break;
+    if (unparsed[0] == '-') last_error_ = printable(unparsed.substr(1, *length - 3), 300);
     answer(world, connection, requests.front().number, reply);
     unparsed.erase(0, *length);
   }

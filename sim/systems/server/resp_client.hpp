@@ -19,6 +19,8 @@ class RespClient {
   /// `was_open` is false if no request can have reached the server.
   void on_closed(World& world, u64 connection, bool was_open);
   void forget(u64 connection) { connections_.erase(connection); }
+  /// The latest error reply, if there was one.
+  [[nodiscard]] const std::string& last_error() const { return last_error_; }
 
  private:
   struct PendingRequest {
@@ -31,6 +33,7 @@ class RespClient {
   };
 
   std::map<u64, Connection> connections_;
+  std::string last_error_;
 };
 
 }  // namespace snowflk::sim::server

@@ -67,7 +67,11 @@ std::string describe_exit(const std::string& name, u64 wait_status) {
     return fmt::format("{} is killed by {}", subject, signal->second);
   }
   if (wait_status % 256 != 0) return fmt::format("{} is killed by signal {}", subject, wait_status);
-  return fmt::format("{} exits with status {}", subject, wait_status / 256);
+  const auto shell_signal = kSignalNames.find(wait_status / 256 - 128);
+  return fmt::format("{} exits with status {}{}", subject, wait_status / 256,
+                     shell_signal == kSignalNames.end()
+                         ? ""
+                         : fmt::format(", which a shell gives for {}", shell_signal->second));
 }
 
 bool has_crashed(u64 wait_status) {
@@ -212,9 +216,7 @@ bool ServerCluster::handle_event(World& world, StepRecord& record) {
     case Kind::output:
     case Kind::error_output: return on_output(world, report, record);
     case Kind::connected:
-      has_client_connected_ = has_client_connected_ || report.machine == kClientMachine;
-      [[fallthrough]];
-    case Kind::connection: return record_activity(record, ProgramActivity::connection, report.text);
+    case Kind::connection: return on_connection(report, record);
     case Kind::loss:
       losses_.push_back(fmt::format("n{} at {}: {}", node.value,
                                     text_of(Instant{world.now().value}), printable(report.text)));
@@ -235,11 +237,14 @@ bool ServerCluster::handle_event(World& world, StepRecord& record) {
       }
       return false;
     case Kind::refused:
+      last_connection_failure_ = "cannot connect to " + report.text;
+      [[fallthrough]];
     case Kind::disconnected:
       resp_client_.on_closed(world, report.number, report.kind == Kind::disconnected);
       return false;
     case Kind::refusal: refusals_.insert(printable(report.text)); return false;
     case Kind::outside_file: outside_files_.push_back(report.text); return false;
+    case Kind::borrowed_name: note_borrowed_name(report.text); return false;
     case Kind::limit:
       return fail(world,
                   limit_violation(
@@ -250,11 +255,26 @@ bool ServerCluster::handle_event(World& world, StepRecord& record) {
   return false;
 }
 
+void ServerCluster::note_borrowed_name(const std::string& path) {
+  const std::string name = path.substr(path.rfind('/') + 1);
+  if (!program_->server_command.contains(name)) borrowed_names_.insert(printable(name));
+}
+
 bool ServerCluster::record_activity(StepRecord& record, ProgramActivity activity,
                                     std::string text) {
   event_text_ = record.node.nobody() ? "the client " + text : std::move(text);
   record.what = ProgramEvent{activity, event_text_};
   return true;
+}
+
+bool ServerCluster::on_connection(const Report& report, StepRecord& record) {
+  if (report.machine == kClientMachine && report.kind == Kind::connected) {
+    has_client_connected_ = true;
+  }
+  if (report.machine == kClientMachine && report.text.starts_with("cannot connect")) {
+    last_connection_failure_ = report.text;
+  }
+  return record_activity(record, ProgramActivity::connection, report.text);
 }
 
 bool ServerCluster::on_output(World& world, const Report& report, StepRecord& record) {
@@ -319,7 +339,9 @@ bool ServerCluster::on_server_gone(World& world, const Report& report, StepRecor
   if (!may_exit) {
     const std::string sentence = fmt::format("n{} stops by itself: {} (at {})", report.machine,
                                              what, text_of(Instant{world.now().value}));
-    return fail(world, violation_of("server_exit", sentence), report.machine, record);
+    const Violation violation = violation_of("server_exit", sentence);
+    return has_crashed(report.number) ? end_run(world, violation, report.machine, record)
+                                      : fail(world, violation, report.machine, record);
   }
   commands_.push_back({Command::Kind::kill, report.machine});
   const auto kind = has_stopped ? node::HaltKind::stopped
@@ -330,16 +352,19 @@ bool ServerCluster::on_server_gone(World& world, const Report& report, StepRecor
 }
 
 bool ServerCluster::fail(World& world, Violation violation, u32 machine, StepRecord& record) {
-  const std::string text = violation.sentence;
   if (!world.has_begun() && violation.kind != ViolationKind::limit &&
       violation.kind != ViolationKind::mistake) {
     violation = {.property = "first_operation",
                  .kind = ViolationKind::mistake,
-                 .sentence = "before any operation has succeeded, " + text};
+                 .sentence = "before any operation has succeeded, " + violation.sentence};
   }
+  return end_run(world, std::move(violation), machine, record);
+}
+
+bool ServerCluster::end_run(World& world, Violation violation, u32 machine, StepRecord& record) {
   violation.details = describe_output(machine) + describe_circumstances();
   world.report(violation);
-  event_text_ = text;
+  event_text_ = violation.sentence;
   record.what = ProgramEvent{ProgramActivity::exit, event_text_};
   return true;
 }
@@ -352,12 +377,32 @@ std::string ServerCluster::describe_output(u32 machine) const {
                      fmt::join(lines, "\n  "));
 }
 
+std::string ServerCluster::describe_client_problems(const World& world) const {
+  std::string text;
+  if (!last_connection_failure_.empty()) {
+    text += fmt::format("the client's last failure to connect: it {}\n", last_connection_failure_);
+  }
+  if (!resp_client_.last_error().empty()) {
+    text += fmt::format("the last error reply: {}\n", resp_client_.last_error());
+  }
+  if (has_client_connected_ && world.history().operations().empty()) {
+    text += "note: The client has connected, but has printed no event to its standard output.\n";
+  }
+  return text;
+}
+
 std::string ServerCluster::describe_circumstances() const {
   std::string text;
   if (!losses_.empty()) {
     text += fmt::format(
         "the last losses at crashes:\n  {}\n",
         fmt::join(std::span{losses_}.last(std::min(losses_.size(), kLastLinesKept)), "\n  "));
+  }
+  if (!borrowed_names_.empty()) {
+    text += fmt::format(
+        "note: The servers have found {} where you started snowflk. Remove what a real run has "
+        "left there.\n",
+        fmt::join(borrowed_names_, ", "));
   }
   if (!refusals_.empty()) {
     text += fmt::format(

@@ -43,6 +43,8 @@ class ServerCluster final : public Cosimulation {
 
   /// The last lines that a machine's programs have printed, under a heading.
   [[nodiscard]] std::string describe_output(u32 machine) const;
+  /// Why the client may have had no success.
+  [[nodiscard]] std::string describe_client_problems(const World& world) const;
   /// What may explain a failure: lost writes, refused features, and files of the user's directory.
   [[nodiscard]] std::string describe_circumstances() const;
 
@@ -55,12 +57,15 @@ class ServerCluster final : public Cosimulation {
 
   Response exchange(const World& world, VirtualTime limit);
   [[nodiscard]] Command start_command(const World& world, u32 machine) const;
+  void note_borrowed_name(const std::string& path);
   bool record_activity(StepRecord& record, ProgramActivity activity, std::string text);
+  bool on_connection(const Report& report, StepRecord& record);
   bool on_output(World& world, const Report& report, StepRecord& record);
   bool on_effect(World& world, const Report& report, StepRecord& record);
   bool on_process_ended(World& world, const Report& report, StepRecord& record);
   bool on_server_gone(World& world, const Report& report, StepRecord& record);
-  /// Ends the run. Before the first successful operation, any violation is an error of the set-up.
+  bool end_run(World& world, Violation violation, u32 machine, StepRecord& record);
+  /// Like end_run(), but before the first successful operation it blames the set-up.
   bool fail(World& world, Violation violation, u32 machine, StepRecord& record);
 
   const ServerProgram* program_;
@@ -75,6 +80,8 @@ class ServerCluster final : public Cosimulation {
   std::string event_text_;  // of the latest record
   std::vector<std::string> losses_;
   std::set<std::string> refusals_;
+  std::set<std::string> borrowed_names_;  // apart from those in the server's command
+  std::string last_connection_failure_;   // of a client
   std::vector<std::string> outside_files_;
 };
 

@@ -38,7 +38,8 @@ void explain_hang(RunState& run) {
       violation.details += "  " + line + '\n';
     }
   }
-  violation.details += cluster.describe_circumstances();
+  violation.details +=
+      cluster.describe_client_problems(run.world) + cluster.describe_circumstances();
   if (!violation.details.contains(kSpinningThreadText)) return;
   const std::string details = violation.details;
   violation = limit_violation("a thread spins without system calls, and " + violation.sentence);

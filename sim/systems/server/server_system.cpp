@@ -112,10 +112,10 @@ class ServerFaults final : public FaultModel {
     return own != nullptr ? own : FaultModel::fault_effect(kind);
   }
   bool admit_fault(const World& world, Fault& fault) const override {
-    if (fault.kind != FaultClass::crash_at_io) return true;
     if (std::ranges::count(program_of(world.options()).faults, "power-cuts") == 0) {
       fault.crash = CrashKind::process;
     }
+    if (fault.kind != FaultClass::crash_at_io) return true;
     fault.length = world.options().chaos;
     fault.nth = 1 + fault.nth % 4;
     fault.before = fault.before && effect_name(fault.effect) != "reply";
@@ -153,7 +153,7 @@ class ServerChecks final : public Checks {
       warn("client_history", fmt::format("line {} of the client's history: {}", warning.line,
                                          printable(warning.what)));
     }
-    if (program_of(world.options()).client_command.empty()) return;
+    if (program_of(world.options()).client_command.empty()) return warn_if_idle(world);
     if (!cluster_of(world).has_client_connected()) {
       warn("no_connection",
            "the client has never connected to a server, so its history says nothing about them. "
@@ -167,6 +167,20 @@ class ServerChecks final : public Checks {
     Finding finding = check_store_linearizability(world.history(), checked_properties);
     if (finding) finding->details += cluster_of(world).describe_circumstances();
     record_finding(std::move(finding));
+  }
+
+  void warn_if_idle(const World& world) {
+    const History& history = world.history();
+    const auto is_write = [&](const Operation& it) { return history.word(it, 0) == "SET"; };
+    const auto earlier = std::span{history.operations()}.first(operations_before_healing_);
+    const bool has_restarted = std::ranges::any_of(
+        world.supervisor().hosts(), [](const Host& host) { return host.starts > 1; });
+    if (has_restarted && world.options().workload.operations == 0 &&
+        std::ranges::none_of(earlier, is_write)) {
+      warn("no_writes",
+           "nothing was written before the faults stopped, so nothing could be lost. Add "
+           "\"workload\" to the scenario, or propose a SET");
+    }
   }
 
   void warn_if_unread(const History& history) {

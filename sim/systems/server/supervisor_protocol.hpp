@@ -119,11 +119,12 @@ struct Report {
     stopped,        // The last process has ended.
     before_effect,  // `text`: the name of an effect, for crash triggers
     after_effect,
-    received,      // bytes on the built-in client's connection `number`
-    refused,       // That connection could not be opened.
-    disconnected,  // That connection has ended.
-    outside_file,  // `text`: a real file or directory that has been read
-    limit,         // The supervisor cannot continue.
+    received,       // bytes on the built-in client's connection `number`
+    refused,        // That connection, to `text`, could not be opened.
+    disconnected,   // That connection has ended.
+    outside_file,   // `text`: a real file or directory that has been read
+    borrowed_name,  // `text`: a real path that a server has found by a relative name
+    limit,          // The supervisor cannot continue.
     answer
   };
   Kind kind = Kind::output;

@@ -82,7 +82,8 @@ Result sys_openat(Thread& thread, int directory, Address path, int flags, mode_t
   const bool creates = (flags & O_CREAT) != 0;
   const bool must_create = creates && (flags & O_EXCL) != 0;
   const int lookup_flags = (flags & O_NOFOLLOW) != 0 || must_create ? AT_SYMLINK_NOFOLLOW : 0;
-  const Location location = locate(thread, directory, path, lookup_flags, creates);
+  const Location location = locate(thread, directory, path, lookup_flags,
+                                   must_create || (creates && (flags & O_TRUNC) != 0));
   InodePtr inode = location.inode;
   if (!inode) {
     if (!creates) return -ENOENT;

@@ -48,8 +48,8 @@ class Gateway {
     }
     if (result != -EAGAIN) {
       stack_.hardware().report(
-          connection->was_established() ? Report::Kind::disconnected : Report::Kind::refused, {},
-          number);
+          connection->was_established() ? Report::Kind::disconnected : Report::Kind::refused,
+          connection->route().destination.text(), number);
       return disconnect(number);
     }
     if (!unsent.empty()) {

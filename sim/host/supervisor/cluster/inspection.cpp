@@ -159,7 +159,9 @@ std::string save_files(Machine& machine, const std::string& directory) {
     }
     checked(::ftruncate(file.descriptor(), static_cast<off_t>(inode->size())), "save a file");
   });
-  return "its files are in " + data.string() + '\n';
+  const std::string others = data.string() + ".root";
+  return fmt::format("its data directory is in {}{}\n", data.string(),
+                     fs::exists(others) ? ", and its other files are in " + others : "");
 }
 
 std::string dump_cores(Machine& machine, const std::string& directory) {

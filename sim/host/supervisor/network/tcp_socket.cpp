@@ -192,7 +192,11 @@ Result TcpSocket::readable_bytes() {
 }
 
 std::string TcpSocket::describe() const {
-  if (is_listening) return "port " + std::to_string(local_.port);
+  if (is_listening) {
+    const bool is_private = local_.ip != INADDR_ANY && !machine_with(local_.ip);
+    return is_private ? local_.text() + " (which other machines cannot reach)"
+                      : "port " + std::to_string(local_.port);
+  }
   if (!connection_) return "an unconnected socket";
   const Segment& route = connection_->route();
   if (route.kind == Segment::Kind::syn) return "a connection to " + route.destination.text();

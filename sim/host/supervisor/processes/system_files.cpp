@@ -2,6 +2,8 @@
 
 #include <sys/sysmacros.h>
 
+#include <filesystem>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -235,7 +237,8 @@ void install_system_files(Machine& machine, const SystemImage& image) {
   FileSystem& files = machine.files;
   install_proc(machine);
   install_devices(machine);
-  files.install("/snowflk", directory_of());
+  files.install("/snowflk", directory_of())->borrowed_path =
+      std::filesystem::path{image.start_directory}.parent_path();
   install_settings(machine, image);
   files.install(kDataDirectory, directory_of())->borrowed_path = image.start_directory;
   // The user's files may be in these, but what else they hold must not matter.

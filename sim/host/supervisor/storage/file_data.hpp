@@ -34,6 +34,7 @@ class FileData {
   [[nodiscard]] u64 allocated_size() const { return std::max(size_, reserved_bytes_); }
   [[nodiscard]] u64 stored_bytes() const;
   [[nodiscard]] bool has_unsynced_data() const { return !unsynced_.empty(); }
+  [[nodiscard]] bool has_abandoned_data() const { return !abandoned_.empty(); }
   /// Whether a write up to `end` needs more space on the disk.
   [[nodiscard]] bool needs_space(u64 end) const;
   /// The parts of the file that are not holes.

@@ -81,6 +81,7 @@ InodePtr FileSystem::look_up(const InodePtr& directory, std::string_view name) {
   InodePtr inode = view_of_outside_file(path);
   if (!inode) return nullptr;
   if (borrows) {
+    hardware_.report(Report::Kind::borrowed_name, path);
     inode = make_generated(S_IFLNK | 0777);
     inode->link_target = path;
   }
@@ -307,11 +308,13 @@ void FileSystem::cut_power(sim::Unsynced unsynced) {
     if (!inode) continue;
     const bool had_name = std::exchange(inode->links, 0) != 0;
     if (!inode->data) continue;
+    const char* const reason =
+        inode->data->has_abandoned_data() ? " (no later sync writes those of a failed one)" : "";
     const auto ranges =
         inode->data->cut_power(std::ranges::count(untruncated, inode) == 0 ? survival : nothing);
     if (ranges.empty() || !had_name) continue;
-    losses.push_back(fmt::format("unsynced bytes of {}: {}", short_path(inode->path()),
-                                 describe_ranges(ranges)));
+    losses.push_back(fmt::format("unsynced bytes of {}: {}{}", short_path(inode->path()),
+                                 describe_ranges(ranges), reason));
   }
   restore_directory(root_);
   if (losses.size() > kLossesShown) {
