@@ -38,12 +38,14 @@ class Client:
         self.number = number
         self.connect = connect
         self.connection: Connection | None = None
+        self.last_error = ""
 
     def run(self, command: str, *args: str) -> bool:
         """Runs a GET or a SET, and returns whether it has succeeded."""
         try:
             self.connection = connection = self.connection or self.connect(random.choice(SERVERS))
-        except (OSError, Refused):
+        except (OSError, Refused) as error:
+            self.log(error)
             return False
         self.report("invoke", command, args=args)
         try:
@@ -56,8 +58,14 @@ class Client:
         except (OSError, Refused) as error:
             had_no_effect = command == "GET" or isinstance(error, Refused)
             self.report("fail" if had_no_effect else "info", command)
+            self.log(error)
             self.disconnect()
             return False
+
+    def log(self, error: Exception) -> None:
+        if repr(error) != self.last_error:
+            self.last_error = repr(error)
+            os.write(sys.stderr.fileno(), f"{self.last_error}\n".encode())
 
     def disconnect(self) -> None:
         if self.connection:

@@ -1,5 +1,8 @@
 // Mappings of files and of shared memory, and the heap.
+#include <linux/magic.h>
 #include <sys/mman.h>
+#include <sys/shm.h>
+#include <sys/statfs.h>
 
 #include "tests/servers/probe/probe.hpp"
 
@@ -76,6 +79,54 @@ void memory_across_fork() {
   SNOWFLK_SHOW(munlockall());
 }
 
+void memory_segments() {
+  const key_t key = 0x736e'0000 ^ getpid();
+  SNOWFLK_SHOW(shmget(key, 56, 0600));
+  SNOWFLK_SHOW(shmget(key, 0, IPC_CREAT | 0600));
+  const int id = shmget(key, 56, IPC_CREAT | IPC_EXCL | 0600);
+  SNOWFLK_SHOW(shmget(key, 56, IPC_CREAT | IPC_EXCL | 0600));
+  SNOWFLK_SHOW(shmget(key, 57, 0));
+  SNOWFLK_SHOW(shmget(key, 0, 0) == id);
+  const auto status = [id] {
+    shmid_ds it{};
+    if (shmctl(id, IPC_STAT, &it) != 0) return error_name(errno);
+    return std::to_string(it.shm_nattch) + " attached, " + std::to_string(it.shm_segsz) +
+           " bytes, mode " + std::to_string(it.shm_perm.mode);
+  };
+  SNOWFLK_SHOW(status());
+  char* const bytes = static_cast<char*>(shmat(id, nullptr, 0));
+  in_child([&] {
+    *bytes = 'c';
+    SNOWFLK_SHOW(status());
+  });
+  char* const second = static_cast<char*>(shmat(id, nullptr, SHM_RDONLY));
+  SNOWFLK_SHOW(quote(second, 2));
+  SNOWFLK_SHOW(syscall(SYS_shmat, id, bytes, 0));
+  SNOWFLK_SHOW(syscall(SYS_shmat, id, bytes + 1, 0));
+  SNOWFLK_SHOW(shmdt(second));
+  SNOWFLK_SHOW(shmdt(second));
+  SNOWFLK_SHOW(shmctl(id, IPC_RMID, nullptr));
+  SNOWFLK_SHOW(status());
+  SNOWFLK_SHOW(shmget(key, 0, 0));
+  SNOWFLK_SHOW(shmdt(bytes));
+  SNOWFLK_SHOW(status());
+}
+
+void memory_file_system() {
+  const auto device_of = [](const char* path) {
+    struct stat status = {};
+    stat(path, &status);
+    return status.st_dev;
+  };
+  make_file("a", "");
+  SNOWFLK_SHOW(device_of("a") == device_of("."));
+  SNOWFLK_SHOW(device_of("/") == device_of("/dev/shm"));
+  SNOWFLK_SHOW(device_of("a") == device_of("/proc"));
+  struct statfs status = {};
+  SNOWFLK_SHOW(statfs("/dev/shm", &status) == 0 && status.f_type == TMPFS_MAGIC);
+  SNOWFLK_SHOW(statfs("/proc/self", &status) == 0 && status.f_type == PROC_SUPER_MAGIC);
+}
+
 void memory_heap() {
   // Nothing may allocate while the heap has another size than the C library thinks.
   const long start = syscall(SYS_brk, 0L);
@@ -92,8 +143,9 @@ void memory_heap() {
 }  // namespace
 
 Cases memory_cases() {
-  return {SNOWFLK_CASE(memory_of_files), SNOWFLK_CASE(memory_errors),
-          SNOWFLK_CASE(memory_across_fork), SNOWFLK_CASE(memory_heap)};
+  return {SNOWFLK_CASE(memory_of_files),    SNOWFLK_CASE(memory_errors),
+          SNOWFLK_CASE(memory_across_fork), SNOWFLK_CASE(memory_segments),
+          SNOWFLK_CASE(memory_file_system), SNOWFLK_CASE(memory_heap)};
 }
 
 }  // namespace probe

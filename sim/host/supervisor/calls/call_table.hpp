@@ -1,5 +1,5 @@
 // The handlers of system calls. Each is a function of the thread and the call's arguments, with the
-// types that the kernel gives them. tests/supervisor compares them with the real kernel.
+// types that the kernel gives them. tests/servers/probe compares them with the real kernel.
 #pragma once
 
 #include <ctime>
@@ -45,6 +45,7 @@ std::span<const CallSpec> memory_calls();
 std::span<const CallSpec> path_calls();
 std::span<const CallSpec> poll_calls();
 std::span<const CallSpec> process_calls();
+std::span<const CallSpec> segment_calls();
 std::span<const CallSpec> signal_calls();
 std::span<const CallSpec> socket_calls();
 std::span<const CallSpec> status_calls();

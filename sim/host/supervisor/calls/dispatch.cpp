@@ -12,8 +12,8 @@ const CallSpec* find_call(i64 number) {
     std::array<const CallSpec*, 512> specs{};
     for (const auto family :
          {descriptor_calls(), disk_calls(), futex_calls(), memory_calls(), path_calls(),
-          poll_calls(), process_calls(), signal_calls(), socket_calls(), status_calls(),
-          system_calls(), time_calls(), transfer_calls()}) {
+          poll_calls(), process_calls(), segment_calls(), signal_calls(), socket_calls(),
+          status_calls(), system_calls(), time_calls(), transfer_calls()}) {
       for (const CallSpec& spec : family) specs.at(static_cast<std::size_t>(spec.number)) = &spec;
     }
     return specs;

@@ -97,6 +97,7 @@ Result sys_openat(Thread& thread, int directory, Address path, int flags, mode_t
   } else if ((flags & O_TMPFILE) == O_TMPFILE) {
     inode = thread.machine().files.make_inode(S_IFREG | (mode & 07777 & ~thread.process->umask),
                                               "a temporary file");
+    inode->mount = location.inode->mount;
     flags &= ~O_TMPFILE;
   } else if ((flags & O_PATH) != 0) {
     flags &= O_PATH | O_CLOEXEC;
@@ -172,7 +173,9 @@ Result sys_linkat(Thread& thread, int old_directory, Address old_path, int direc
   const InodePtr inode = locate(thread, old_directory, old_path, lookup_flags).existing();
   const Location location = locate_new_name(thread, directory, path);
   require(!inode->is_directory(), EPERM);
-  require(!inode->is_outside() && !inode->generate_text, EXDEV);
+  require(
+      !inode->is_outside() && !inode->generate_text && inode->mount == location.directory->mount,
+      EXDEV);
   if (!has_waited_for_disk(thread, "create")) return kBlocked;
   thread.machine().files.link(location, inode);
   return 0;
@@ -211,6 +214,7 @@ Result sys_renameat2(Thread& thread, int old_directory, Address old_path, int di
   FileSystem& files = thread.machine().files;
   const Location from = locate(thread, old_directory, old_path, AT_SYMLINK_NOFOLLOW);
   const Location to = locate(thread, directory, path, AT_SYMLINK_NOFOLLOW, true);
+  require(from.directory->mount == to.directory->mount, EXDEV);
   require(!is_special_name(from) && !is_special_name(to), EBUSY);
   const bool is_directory = from.existing()->is_directory();
   require(is_directory || !to.has_trailing_slash || flags == kExchange, ENOTDIR);

@@ -1,4 +1,5 @@
 // Calls that read and change the attributes of files. One user owns them all.
+#include <linux/magic.h>
 #include <sys/statfs.h>
 #include <utime.h>
 
@@ -12,7 +13,7 @@ Result sys_newfstatat(Thread& thread, int directory, Address path, Address buffe
   const InodePtr inode = locate(thread, directory, path, flags).inode;
   if (!inode) return -ENOENT;
   struct stat status = {};
-  status.st_dev = 1;
+  status.st_dev = std::to_underlying(inode->mount);
   status.st_rdev = inode->device;
   status.st_ino = inode->number;
   status.st_nlink = inode->links;
@@ -55,11 +56,12 @@ Result sys_readlinkat(Thread& thread, int directory, Address path, Address buffe
   return std::ssize(target);
 }
 
-Result store_disk_status(Thread& thread, Address buffer) {
-  constexpr long kExt4 = 0xef53;
+Result store_disk_status(Thread& thread, const Inode& inode, Address buffer) {
   constexpr u64 kBlocks = u64{1} << 24;
   struct statfs status = {};
-  status.f_type = kExt4;
+  status.f_type = inode.mount == Mount::disk   ? EXT4_SUPER_MAGIC
+                  : inode.mount == Mount::proc ? PROC_SUPER_MAGIC
+                                               : TMPFS_MAGIC;
   status.f_bsize = status.f_frsize = kPageBytes;
   status.f_blocks = status.f_files = kBlocks;
   status.f_bfree = status.f_bavail = status.f_ffree =
@@ -71,11 +73,12 @@ Result store_disk_status(Thread& thread, Address buffer) {
 }
 
 Result sys_statfs(Thread& thread, Address path, Address buffer) {
-  return locate(thread, AT_FDCWD, path).inode ? store_disk_status(thread, buffer) : -ENOENT;
+  return store_disk_status(thread, *locate(thread, AT_FDCWD, path).existing(), buffer);
 }
 
 Result sys_fstatfs(Thread& thread, int descriptor, Address buffer) {
-  return find_file(*thread.process, descriptor) ? store_disk_status(thread, buffer) : -EBADF;
+  require(descriptor >= 0, EBADF);
+  return store_disk_status(thread, *locate(thread, descriptor, 0, AT_EMPTY_PATH).inode, buffer);
 }
 
 /// A null path names `directory` itself.

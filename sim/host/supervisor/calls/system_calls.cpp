@@ -121,7 +121,6 @@ std::span<const CallSpec> system_calls() {
       handled_by<refuse_call<EPERM>>(SYS_ptrace, "ptrace"),
       handled_by<refuse_call<EPERM>>(SYS_adjtimex, "adjtimex"),
       handled_by<refuse_call<EPERM>>(SYS_clock_adjtime, "adjtimex"),
-      handled_by<stop_at_call>(SYS_shmget, "System V shared memory"),
       handled_by<stop_at_call>(SYS_semget, "a System V semaphore"),
       handled_by<stop_at_call>(SYS_msgget, "a System V message queue"),
       handled_by<stop_at_call>(SYS_mq_open, "a POSIX message queue")};

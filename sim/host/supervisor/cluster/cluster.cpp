@@ -109,6 +109,7 @@ void Cluster::execute(const Command& command, Machine& machine) {
       machine.tcp.cut_power();
       report_interrupted_writes(machine);
       kill_all_processes(machine);
+      machine.segments.clear();
       return machine.files.cut_power(static_cast<sim::Unsynced>(command.number));
     case Command::Kind::close_input: return client_input_.reset();
     case Command::Kind::send:

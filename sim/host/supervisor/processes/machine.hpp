@@ -55,6 +55,14 @@ struct SharedMapping {
   u64 offset = 0;
 };
 
+/// System V shared memory.
+struct MemorySegment {
+  int key = 0;
+  InodePtr inode;
+  int creator = 0;
+  bool is_removed = false;  // It lasts until no process has it attached.
+};
+
 /// An address space. Between vfork() and exec(), two processes share one.
 struct Memory {
   Address heap_end = cpu::kHeapAddress;
@@ -184,6 +192,8 @@ struct Machine {
   int first_process = 0;  // the one that the supervisor has started
   std::map<FutexKey, std::list<std::weak_ptr<Thread>>> futex_waiters;
   std::map<std::string, std::weak_ptr<File>> abstract_sockets;
+  std::map<int, MemorySegment> segments;
+  int last_segment_id = 0;
 
   // The machine has one processor.
   std::function<Result(Thread&)> handle_call;

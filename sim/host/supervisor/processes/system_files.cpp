@@ -155,7 +155,8 @@ std::string random_uuid(Hardware& hardware) {
 
 void install_proc(Machine& machine) {
   FileSystem& files = machine.files;
-  files.install("/proc", directory_of(std::bind_front(proc_entries, std::cref(machine))));
+  files.install("/proc", directory_of(std::bind_front(proc_entries, std::cref(machine))))->mount =
+      Mount::proc;
   std::string cpu_info;
   std::string cpu_times = "cpu  0 0 0 0 0 0 0 0 0 0\n";
   for (u32 core = 0; core < kCoreCount; ++core) {
@@ -170,7 +171,9 @@ void install_proc(Machine& machine) {
                 text_file(fmt::format("MemTotal: {0} kB\nMemFree: {1} kB\nMemAvailable: {1} kB\n",
                                       kMemoryKib, kMemoryKib / 2)));
   files.install("/proc/loadavg", text_file("0.00 0.00 0.00 1/1 1\n"));
-  files.install("/proc/mounts", text_file("/dev/sda1 / ext4 rw 0 0\n"));
+  files.install(
+      "/proc/mounts",
+      text_file("/dev/sda1 / ext4 rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\ntmpfs /run tmpfs rw 0 0\n"));
   files.install("/proc/sys/net/core/somaxconn", text_file("4096\n"));
   files.install("/proc/sys/vm/overcommit_memory", text_file("1\n"));
   files.install("/proc/sys/kernel/hostname", text_file(machine_name(machine.hardware.id) + '\n'));
@@ -194,7 +197,7 @@ void install_devices(Machine& machine) {
       return file;
     };
   };
-  files.install("/dev", directory_of());
+  files.install("/dev", directory_of())->mount = Mount::devices;
   install_device("/dev/null", 3, [](std::size_t) { return std::string{}; });
   install_device("/dev/zero", 5, [](std::size_t size) { return std::string(size, '\0'); });
   const auto random_bytes = [&machine](std::size_t size) {
@@ -202,7 +205,7 @@ void install_devices(Machine& machine) {
   };
   install_device("/dev/random", 8, random_bytes);
   install_device("/dev/urandom", 9, random_bytes);
-  files.install("/dev/shm", directory_of());
+  files.install("/dev/shm", directory_of())->mount = Mount::shared_memory;
   files.install("/dev/fd", link_to("/proc/self/fd"));
   for (int descriptor = 0; const char* path : {"/dev/stdin", "/dev/stdout", "/dev/stderr"}) {
     files.install(path, link_to(fmt::format("/proc/self/fd/{}", descriptor++)));
@@ -247,6 +250,7 @@ void install_system_files(Machine& machine, const SystemImage& image) {
     if (!directory) files.install(path, directory_of());
     if (directory) directory->lists_outside_entries = path == image.start_directory;
   }
+  files.resolve(files.root(), "/run").inode->mount = Mount::run;
 }
 
 std::vector<Mapping> visible_mappings(const Process& process) {

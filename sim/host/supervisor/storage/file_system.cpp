@@ -37,6 +37,7 @@ InodePtr adopt(const InodePtr& directory, std::string_view name, InodePtr inode)
   if (!inode) return inode;
   inode->parent = directory;
   inode->name = name;
+  if (inode->mount == Mount::none) inode->mount = directory->mount;
   if (inode->number == 0) inode->number = hash_of_name(inode->path()) >> 12 | u64{1} << 32;
   return inode;
 }
@@ -58,6 +59,7 @@ std::string describe_ranges(const std::vector<ByteRange>& ranges) {
 FileSystem::FileSystem(Hardware& hardware, bool is_strict)
     : hardware_(hardware), root_(view_of_outside_file("/")), journal_(is_strict) {
   root_->number = ++last_inode_number_;
+  root_->mount = Mount::disk;
   if (!is_strict) write_back_periodically();
 }
 
@@ -326,8 +328,7 @@ void FileSystem::cut_power(sim::Unsynced unsynced) {
 }
 
 void FileSystem::restore_directory(const InodePtr& directory) {
-  const bool is_in_memory = directory->path() == "/run" || directory->path() == "/dev/shm";
-  if (is_in_memory) directory->durable_entries.clear();
+  if (directory->mount != Mount::disk) directory->durable_entries.clear();
   // If only some renames survive, a directory could be left with two names.
   std::erase_if(directory->durable_entries, [&](const auto& entry) {
     const InodePtr& inode = entry.second;

@@ -30,8 +30,12 @@ struct FileLock {
   bool is_flock = false;  // flock() and fcntl() ignore each other's locks.
 };
 
+/// The value is the device number. MariaDB skips syncs if its log has that of /dev/shm.
+enum class Mount : u8 { none = 1, disk, proc, devices, shared_memory, run };
+
 struct Inode {
   mode_t mode = 0;
+  Mount mount = Mount::none;  // none until it gets a name
   u64 number = 0;
   u32 links = 0;
   Instant accessed;  // in Unix time

@@ -88,9 +88,9 @@ std::vector<sock_filter> build_filter(u32 default_action) {
                     SYS_chroot, SYS_mount, SYS_clock_settime, SYS_settimeofday},
                    SECCOMP_RET_ERRNO | EPERM);
 
-  filter.if_any_of(
-      {SYS_clone, SYS_fork, SYS_vfork, SYS_execve, SYS_exit, SYS_rt_sigsuspend, SYS_msync},
-      SECCOMP_RET_TRACE);
+  filter.if_any_of({SYS_clone, SYS_fork, SYS_vfork, SYS_execve, SYS_exit, SYS_rt_sigsuspend,
+                    SYS_msync, SYS_shmat, SYS_shmdt},
+                   SECCOMP_RET_TRACE);
   // A call with a temporary signal mask may have to become rt_sigsuspend().
   filter.if_null(SYS_epoll_pwait, 4, default_action, SECCOMP_RET_TRACE);
   filter.if_null(cpu::kEpollPwait2, 4, default_action, SECCOMP_RET_TRACE);
