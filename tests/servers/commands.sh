@@ -21,10 +21,11 @@ kv=(--server 'python3 server.py {ip}' --client 'python3 workload.py')
   says "$PWD/server.py"
   never_says "$PWD/workload.py"
   for jobs in 1 2; do
+    touch "unrelated.$jobs."{1..100}
     green snowflk sim swarm --seeds 12 --nodes 1 --jobs $jobs "${kv[@]}"
     digest
   done >digests
-  [ "$(sort -u digests | wc -l)" = 1 ] || fail '--jobs changes the digest'
+  [ "$(sort -u digests | wc -l)" = 1 ] || fail '--jobs or other files change the digest'
   green snowflk sim campaign run --count 4 --nodes 1 "${kv[@]}"
 )
 

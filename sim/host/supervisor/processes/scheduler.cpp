@@ -86,7 +86,12 @@ Duration run_to_next_call(Thread& thread, Result result) {
   std::optional<Trap> trap = mask && result == -EINTR
                                  ? thread.tracee.resume_with_mask(result, *mask)
                                  : thread.tracee.resume(result);
-  while (trap == Trap::signal) trap = handle_signal(thread, interrupted_call);
+  // Like anonymous mappings, the heap takes no part in a run. Its size depends on trifles, such as
+  // an unrelated file in a directory that Python lists.
+  while (trap == Trap::signal || (trap == Trap::call && thread.tracee.call().number == SYS_brk)) {
+    trap = trap == Trap::signal ? handle_signal(thread, interrupted_call)
+                                : thread.tracee.resume(machine.handle_call(thread));
+  }
   machine.last_clock_reading = Instant{page.monotonic};
   const Duration spent = kCallTime + (machine.last_clock_reading - start);
   if (!trap) return spent;
