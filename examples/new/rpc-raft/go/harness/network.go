@@ -1,8 +1,6 @@
 //go:build go1.22
 
 // Package harness connects a Raft to snowflk through Maelstrom's node protocol.
-//
-// It needs no locks, because under WASI a goroutine runs until it blocks.
 package harness
 
 import (
@@ -13,6 +11,8 @@ import (
 	"os"
 	"reflect"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -44,8 +44,9 @@ type body struct {
 var (
 	self string // this node's name, such as "n1"
 	// The ids start at random, so that a reply from before a restart matches no call.
-	lastID       = rand.Int63n(1_000_000) * 1_000_000
-	pendingCalls = map[int64]chan body{}
+	firstID      = rand.Int63n(1_000_000) * 1_000_000
+	callCount    atomic.Int64
+	pendingCalls sync.Map // a channel for each id
 )
 
 // Messages use standard output, so what the Raft prints goes to standard error instead.
@@ -82,11 +83,10 @@ func reply(request message, content body) {
 
 // call sends a request and waits for its reply, or until timeout delivers.
 func call(destination string, request body, timeout <-chan time.Time) (body, bool) {
-	lastID++
-	request.ID = lastID
+	request.ID = firstID + callCount.Add(1)
 	answer := make(chan body, 1)
-	pendingCalls[request.ID] = answer
-	defer delete(pendingCalls, request.ID)
+	pendingCalls.Store(request.ID, answer)
+	defer pendingCalls.Delete(request.ID)
 	if destination == "disk" {
 		sendNow(destination, request)
 	} else {
@@ -139,9 +139,8 @@ func receive(handle func(message)) {
 		decode(lines.Bytes(), &received)
 		if received.Body.InReplyTo == 0 {
 			go handle(received)
-		} else if answer, ok := pendingCalls[received.Body.InReplyTo]; ok {
-			delete(pendingCalls, received.Body.InReplyTo)
-			answer <- received.Body
+		} else if answer, ok := pendingCalls.LoadAndDelete(received.Body.InReplyTo); ok {
+			answer.(chan body) <- received.Body
 		}
 	}
 }

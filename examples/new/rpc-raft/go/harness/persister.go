@@ -2,7 +2,10 @@
 
 package harness
 
-import "bytes"
+import (
+	"bytes"
+	"sync"
+)
 
 // Persister keeps a Raft's state and snapshot on the simulated disk.
 //
@@ -13,7 +16,8 @@ type Persister struct{ stored storedState }
 type storedState struct{ State, Snapshot []byte }
 
 var (
-	diskKey = encode("raft")
+	diskKey  = encode("raft")
+	diskLock sync.Mutex // guards the stored state and these variables:
 	// The actions that wait for the write in flight, and those that wait for the next write.
 	afterCurrentWrite, afterNextWrite []func()
 	isWriting, needsWrite             bool
@@ -29,6 +33,8 @@ func loadPersister() *Persister {
 
 // afterSaving runs action once everything saved so far is durable.
 func afterSaving(action func()) {
+	diskLock.Lock()
+	defer diskLock.Unlock()
 	switch {
 	case needsWrite:
 		afterNextWrite = append(afterNextWrite, action)
@@ -40,9 +46,14 @@ func afterSaving(action func()) {
 }
 
 func (persister *Persister) writeUntilDurable() {
+	diskLock.Lock()
+	defer diskLock.Unlock()
 	for needsWrite {
 		needsWrite, afterCurrentWrite, afterNextWrite = false, afterNextWrite, nil
-		call("disk", body{Type: "write", Key: diskKey, Value: encode(persister.stored)}, nil)
+		state := persister.stored
+		diskLock.Unlock()
+		call("disk", body{Type: "write", Key: diskKey, Value: encode(state)}, nil)
+		diskLock.Lock()
 		for _, action := range afterCurrentWrite {
 			action()
 		}
@@ -52,6 +63,8 @@ func (persister *Persister) writeUntilDurable() {
 
 // Save replaces the state and the snapshot atomically.
 func (persister *Persister) Save(state, snapshot []byte) {
+	diskLock.Lock()
+	defer diskLock.Unlock()
 	if bytes.Equal(state, persister.stored.State) && bytes.Equal(snapshot, persister.stored.Snapshot) {
 		return
 	}
@@ -63,15 +76,21 @@ func (persister *Persister) Save(state, snapshot []byte) {
 	}
 }
 
+func (persister *Persister) current() storedState {
+	diskLock.Lock()
+	defer diskLock.Unlock()
+	return persister.stored
+}
+
 func (persister *Persister) SaveRaftState(state []byte) {
-	persister.Save(state, persister.stored.Snapshot)
+	persister.Save(state, persister.current().Snapshot)
 }
 
 func (persister *Persister) SaveStateAndSnapshot(state, snapshot []byte) {
 	persister.Save(state, snapshot)
 }
 
-func (persister *Persister) ReadRaftState() []byte { return bytes.Clone(persister.stored.State) }
-func (persister *Persister) ReadSnapshot() []byte  { return bytes.Clone(persister.stored.Snapshot) }
-func (persister *Persister) RaftStateSize() int    { return len(persister.stored.State) }
-func (persister *Persister) SnapshotSize() int     { return len(persister.stored.Snapshot) }
+func (persister *Persister) ReadRaftState() []byte { return bytes.Clone(persister.current().State) }
+func (persister *Persister) ReadSnapshot() []byte  { return bytes.Clone(persister.current().Snapshot) }
+func (persister *Persister) RaftStateSize() int    { return len(persister.current().State) }
+func (persister *Persister) SnapshotSize() int     { return len(persister.current().Snapshot) }
