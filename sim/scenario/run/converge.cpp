@@ -59,9 +59,9 @@ bool converge(RunState& run) {
 }
 
 bool report_convergence_failure(RunState& run, const std::string& reason) {
-  run.fail(
-      ViolationKind::liveness, "convergence",
-      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), reason));
+  const i64 waited_ms = run.world.options().converge_within.value / milliseconds(1).value;
+  run.fail(ViolationKind::liveness, "convergence",
+           fmt::format("{} after the healing, {}", print(milliseconds(waited_ms)), reason));
   return false;
 }
 
