@@ -7,7 +7,7 @@ add_compile_options(${SNOWFLK_COLD_OPTIONS})
 # snowflk_host_run has the folders that `sim run` and `sim swarm` need.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 snowflk_take(worker_sources sources os workers)  # They are part of snowflk_sim_run.
-snowflk_take(preload_sources sources maelstrom/preload)
+snowflk_take(lock_sources sources supervisor/guest/locks.cpp)
 snowflk_take(guest_sources sources supervisor/guest)
 snowflk_take(stub_sources sources supervisor/unsupported.cpp)
 snowflk_take(supervisor_sources sources supervisor)
@@ -17,8 +17,8 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   set(supervisor_sources ${stub_sources})
 endif()
 add_library(snowflk_host OBJECT ${sources} ${supervisor_sources})
-snowflk_join(snowflk_host supervisor supervisor)
-if(NOT SNOWFLK_SANITIZE)  # The supervisor is the only hot code here.
+snowflk_join(snowflk_host supervisor supervisor maelstrom node/json_line.cpp)
+if(NOT SNOWFLK_SANITIZE)  # That is the only hot code here.
   set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/joined/supervisor.0.cxx PROPERTIES
     COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
 endif()
@@ -29,21 +29,18 @@ foreach(target snowflk_host_run snowflk_host)
   snowflk_join(${target} ${target} EXCEPT base/build_id.cpp)
 endforeach()
 
-# The library that --maelstrom preloads into a user's program. It is embedded in the command, so
-# that the command stays one file. It needs only the C library, and is never built with a sanitizer.
+# The libraries that the supervisor adds to programs. They are embedded in the command, so that the
+# command stays one file, and are never built with a sanitizer.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  add_library(snowflk_preload MODULE ${preload_sources})
-  set_target_properties(snowflk_preload PROPERTIES
-    CXX_VISIBILITY_PRESET hidden INTERPROCEDURAL_OPTIMIZATION OFF SKIP_BUILD_RPATH ON)
-  target_include_directories(snowflk_preload PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_options(snowflk_preload PRIVATE
-    -O2 -fno-exceptions -fno-rtti -fno-sanitize=all -U_GLIBCXX_ASSERTIONS)
-  target_link_options(snowflk_preload PRIVATE
-    -fno-sanitize=all -s LINKER:--as-needed,-z,initfirst,-z,now,-z,defs)
-  target_link_libraries(snowflk_preload PRIVATE snowflk_warnings ${CMAKE_DL_LIBS})
-  snowflk_join(snowflk_preload preload)
+  add_library(snowflk_locks MODULE ${lock_sources})
+  set_target_properties(snowflk_locks PROPERTIES
+    INTERPROCEDURAL_OPTIMIZATION OFF SKIP_BUILD_RPATH ON)
+  target_include_directories(snowflk_locks PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_options(snowflk_locks PRIVATE
+    -O2 -fno-exceptions -fno-sanitize=all -U_GLIBCXX_ASSERTIONS)
+  target_link_options(snowflk_locks PRIVATE -fno-sanitize=all -s LINKER:--as-needed,-z,now,-z,defs)
+  target_link_libraries(snowflk_locks PRIVATE snowflk_warnings ${CMAKE_DL_LIBS})
 
-  # The library that the supervisor maps into each process, also as its vDSO.
   set(guest_script ${CMAKE_CURRENT_SOURCE_DIR}/supervisor/guest/guest.lds)
   add_library(snowflk_guest MODULE ${guest_sources})
   set_target_properties(snowflk_guest PROPERTIES
@@ -57,8 +54,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   target_link_libraries(snowflk_guest PRIVATE snowflk_warnings)
 endif()
 snowflk_embed_library(snowflk_host guest_library snowflk_guest)
-snowflk_embed_library(snowflk_host preload_library snowflk_preload)
-snowflk_embed(snowflk_host wasi_host_script maelstrom/wasi_host.cjs)
+snowflk_embed_library(snowflk_host lock_library snowflk_locks)
 
 # The name of this build. Each build asks git again, because the commit may have changed since the
 # configuration.

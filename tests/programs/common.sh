@@ -59,9 +59,9 @@ use_debian_crates() {
     'source.debian.directory = "/usr/share/cargo/registry"' >.cargo/config.toml
 }
 
-use_go_for_wasi() {  # Skips the test if tools/setup could not install a new Go.
+use_new_go() {  # Skips the test if tools/setup could not install a new Go.
   [ -x "$top/build/go/bin/go" ] || { echo "tools/setup needs micromamba to install Go"; exit 77; }
-  export PATH=$top/build/go/bin:$PATH GOOS=wasip1 GOARCH=wasm
+  export PATH=$top/build/go/bin:$PATH
 }
 
 # run_table FILTER: evaluates each row of descriptor 3 that contains FILTER, in a new directory with

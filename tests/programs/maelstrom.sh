@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
-# Tests --maelstrom with native programs. The second argument selects the rows that contain it.
+# Tests --maelstrom with programs in several languages.
+#
+# usage: maelstrom.sh BIN [TEXT]   run only the rows that contain TEXT
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
 cp "$top"/tests/programs/maelstrom/*.{py,mjs} .
-echo 'int main() {}' | c++ -x c++ -static -o static -
 cat >wrapper.sh <<'END'
 #!/bin/bash
 how=$(echo plain | cat)
+mkdir -p logs && sleep 0.1
 python3 odd.py "$how"
 END
 chmod +x wrapper.sh
@@ -42,6 +44,26 @@ restarts_a_node_with_a_disk() {  # It replies too early. The saved failure keeps
   exits 5 snowflk sim swarm --seeds 1..40 "${node[@]}"
   local traces=(./*.trace)
   exits 5 snowflk sim replay "${traces[0]}" "${node[@]}" --no-faults restarts
+}
+keeps_files() {  # The node forgets to sync its directory, which only a power cut shows.
+  local crash
+  for crash in '"crash": 1' '"power_cut": 1, "unsynced": "lost"'; do
+    echo '{"story": "A restart.", "script": [{"propose": ["SET", "1", "7"], "to": 1}, {"run": "1s"},
+      {'"$crash"'}, {"restart": 1}, {"run": "1s"}, {"propose": ["GET", "1"], "to": 1},
+      {"run": "1s"}]}' >restart.json
+    snowflk sim run restart.json --maelstrom 'python3 odd.py early_file' >out 2>&1 || true
+    grep -o '^verdict=[a-z]*' out
+  done >verdicts
+  says 'the power cut has lost the renaming of'
+  [ "$(paste -sd ' ' verdicts)" = 'verdict=pass verdict=linearizability' ] || fail "$(cat verdicts)"
+  [ ! -e data ] || fail 'a real file has been created'
+}
+notices_a_changing_file() {
+  while date +%N >changing.txt; do sleep 0.01; done &
+  local writer=$!
+  swarm 6 1..2 'python3 odd.py changing' --twice 100% || true
+  kill $writer
+  says 'does not control'
 }
 carries_any_message() {
   green snowflk sim run values.json --maelstrom 'python3 odd.py chatty' --page page.html --verbose
@@ -115,31 +137,35 @@ passes 'python3 threads.py' --faults drift
 passes 'python3 tasks.py'
 passes 'node node.mjs'
 passes 'python3 odd.py busy'
-passes ./wrapper.sh --process-per-start
+passes ./wrapper.sh
+passes 'python3 odd.py plain | cat'
+passes maelstrom_node --process-per-start
+passes 'python3 odd.py names' --node-count 3
 passes 'python3 odd.py 13'
 
 finds 5 'not linearizable' 'maelstrom_node race'
+finds 5 'not linearizable' 'maelstrom_node data_race'
 replays_a_python_race
 shrinks_to_its_faults
 scripts_faults_exactly 2..6
 replays
 runs_a_campaign
 explores
-finds 7 'waits for a mutex that thread 2 holds' 'maelstrom_node deadlock'
+finds 7 'for a mutex that thread' 'maelstrom_node deadlock'
 swarm 5 1..5 'python3 odd.py 11'
 swarm 3 1..30 maelstrom_node --faults duplicates --waive linearizability; says 'and later with'
-stay_up=(); swarm 4 1..20 maelstrom_node; says 'n2: thread 1 waits for input'
+stay_up=(); swarm 4 1..20 maelstrom_node; says 'waits in read() for input'
 
 swarm 0 1..8 'python3 odd.py disk'; never_says crashes=0
 restarts_a_node_with_a_disk
+swarm 0 1..8 'python3 odd.py file'; never_says crashes=0
+keeps_files
 
 carries_any_message
-reports 3 socket 'opens a socket'; never_says 'outside the declared fault model'
-reports 3 file 'changes the file written.log'; [ ! -e written.log ]
-reports 3 child 'starts a child process'
-reports 7 spin 'runs for 1s without waiting' --node-timeout 1s
-reports 7 stuck 'is deadlocked: thread 1 waits for a lock or condition'
-reports 3 alarm 'sets a timer that raises a signal'
+reports 0 system 'prints: alarm' --verbose; [ ! -e written.log ]
+reports 8 udp 'only TCP is simulated'
+reports 7 spin 'runs without waiting' --node-timeout 1s; says 'in misbehave'
+reports 7 stuck 'is deadlocked'; says 'a lock or a condition'
 reports 7 abort 'was killed by SIGABRT'; says 'last words'
 reports 7 exit 'exited with code 1'; says lin-kv
 reports 3 panic 'panicked at log.rs:7'
@@ -148,20 +174,21 @@ reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
 reports 3 thread 'an uncaught error ended a thread'
 reports 0 wordy verdict=pass --time-scale 4s
 reports 3 text 'which is not a JSON object'
+reports 3 joined 'two messages share the line'; says 'xxx"}}{"src"'
+reports 3 names 'with --node-count, the names begin with n0'
 reports 3 service "uses Maelstrom's seq-kv service"
 reports 3 stranger 'a node from n1 to n3'
 reports 3 broadcast "runs only Maelstrom's lin-kv workload"
 reports 3 wrong_id 'the msg_id of its request'
 reports 3 disagree 'two steps disagree on `x`'
 swarm 4 1 'python3 odd.py silent' --nodes 3; says 'hold: node 3 has not answered init'
-swarm 6 1..2 'python3 odd.py changing' --twice 100%; says 'does not control'
+swarm 4 1 'python3 odd.py no_newline'; says 'has printed no newline after'
+swarm 4 1 'python3 odd.py 1000'; says 'text "bad luck"'
+notices_a_changing_file
 
-refuses ./static 'linked statically'
-refuses 'go run .' 'GOOS=wasip1 GOARCH=wasm go build'
 refuses ./missing 'was not found'
 refuses 'python3 missing.py' 'No such file'
-refuses 'python3 odd.py plain | cat' 'must not redirect' --node-timeout 1s
-refuses missing.wasm 'cannot be loaded'
+refuses node.wasm 'go build -o node'
 refuses maelstrom_node 'expected duplicates, pauses' --faults fire
 refuses maelstrom_node '--no-faults: expected' --no-faults fire
 waits_for_its_processes

@@ -21,6 +21,7 @@ struct JsonError {
   enum class Kind : u8 { syntax, too_deep, number_too_large, conflicting_key };
   Kind kind = Kind::syntax;
   u32 line = 1;
+  std::size_t byte = 0;      // for a syntax error, counted from 1
   std::string token = {};    // the number or the key
   std::string path = {};     // $.script[3].isolate
   std::string message = {};  // for a syntax error, in nlohmann's words
@@ -66,10 +67,11 @@ class JsonReader {
     open_.back().key_line = line_;
     return true;
   }
-  bool parse_error(std::size_t /*byte*/, const std::string& token, const Json::exception& error) {
+  bool parse_error(std::size_t byte, const std::string& token, const Json::exception& error) {
     constexpr int kNumberOverflow = 406;  // nlohmann's exception id
     return fail({.kind = error.id == kNumberOverflow ? Kind::number_too_large : Kind::syntax,
                  .line = line_,
+                 .byte = byte,
                  .token = token,
                  .message = error.what()});
   }

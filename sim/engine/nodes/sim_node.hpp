@@ -54,6 +54,8 @@ class SimNode : public Polymorphic {
 
   /// Prepares a new process and collects the data for its first input, node::Booted.
   virtual void boot(Host& /*host*/, const LifecycleContext& /*world*/, BootBuffers& /*buffers*/) {}
+  /// Called before crash() if the whole machine fails.
+  virtual void lose_power(Unsynced /*unsynced*/) {}
   /// Called after the disk has crashed.
   virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, CrashTriggers& /*triggers*/) {}
 

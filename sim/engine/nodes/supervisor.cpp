@@ -36,6 +36,7 @@ void NodeSupervisor::kill_process(Host& host, CrashKind kind, Unsynced unsynced,
   host.has_wrong_member_list = false;
   context.counters.crashes += 1;
   host.disk.crash(kind, unsynced);
+  if (kind == CrashKind::machine) host.node->lose_power(unsynced);
   host.node->crash(host, unsynced, crash_triggers_);
   const BreakKind break_kind = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
   context.streams.crash(host.id, break_kind, context.event_context.schedule,

@@ -6,13 +6,14 @@
 
 #include <fmt/format.h>
 
-#include "core/base/hash.hpp"
 #include "sim/base/text/exact_json.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/host/maelstrom/client_names.hpp"
 #include "sim/host/maelstrom/node_process.hpp"
 #include "sim/host/maelstrom/services.hpp"
+#include "sim/host/node/with_program.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
 
 namespace snowflk::host::maelstrom {
@@ -24,10 +25,8 @@ using program::NodeProtocolError;
 
 constexpr std::string_view kInitClient = "c0";
 constexpr std::string_view kWakeupTimer = "sleep";
+constexpr std::size_t kTextBytesShown = 200;
 constexpr u64 kImmediateRepliesMax = 10'000;
-constexpr stores::Time kPollingPauseMin = std::chrono::milliseconds{16};
-constexpr u64 kTimerLatenessMaxNs = 500'000;
-constexpr i64 kPollsPerTimeout = 24;
 constexpr auto kMaelstromServices =
     std::to_array<std::string_view>({"lin-kv", "lin-tso", "lww-kv", "seq-kv"});
 
@@ -53,21 +52,27 @@ std::string envelope(const Json& source, std::string_view destination, const Jso
                      sim::dump_exact_json(source), sim::dump_exact_json(body));
 }
 
-class LinKvNode final : public AnyStoreNode {
+/// Under --node-count, Maelstrom's names begin with n0. The last node gets that name, so that all
+/// others have the same name in their messages as in the story.
+std::string name_of_node(u32 node, u32 nodes) {
+  return fmt::format("n{}", launcher().has_node_n0 ? node % nodes : node);
+}
+
+class LinKvNode final : public sim::MaelstromProgram {
  public:
   LinKvNode(stores::Host& host, const stores::Start& start)
-      : id_(start.id),
-        nodes_(start.nodes),
-        is_restart_(start.restarted),
-        polling_pause_(std::max(kPollingPauseMin, start.time_scale / kPollsPerTimeout)),
-        timer_seed_(host.random(UINT64_MAX)),
-        disk_(start),
-        process_({.node = start.id,
-                  .is_restart = start.restarted,
-                  .now_ns = host.now().count(),
-                  .seed = host.random(UINT64_MAX)}) {
+      : id_(start.id), nodes_(start.nodes), is_restart_(start.restarted), disk_(start) {
+    const auto files = start.stored.find(sim::kSavedFilesName);
+    process_.start({.node = start.id,
+                    .is_restart = start.restarted,
+                    .now = sim::VirtualTime{host.now().count()},
+                    .seed = host.random(UINT64_MAX),
+                    .time_scale = Duration{start.time_scale.count()},
+                    .files = files == start.stored.end() ? "" : files->second});
     Json node_ids = Json::array();
-    for (u32 node = 1; node <= nodes_; ++node) node_ids.push_back(fmt::format("n{}", node));
+    for (u32 node = 1; node <= nodes_; ++node) node_ids.push_back(name_of_node(node, nodes_));
+    if (launcher().has_node_n0) std::rotate(node_ids.begin(), node_ids.end() - 1, node_ids.end());
+    if (name() == "n0") host.show("n0", {});
     queue_input(kInitClient,
                 {{"type", "init"}, {"msg_id", 1}, {"node_id", name()}, {"node_ids", node_ids}});
     run(host);
@@ -78,7 +83,7 @@ class LinKvNode final : public AnyStoreNode {
     process_.error_output().clear();
     if (!bytes.starts_with(R"({"dest":"c)")) {
       queue_envelope(bytes);
-      return run(host);
+      return run(host, bytes.contains(R"(","src":"c)"));
     }
     const Json reply = sim::parse_exact_json(bytes).value();
     const u64 client = number_in_name(reply["dest"].get<std::string>(), 'c');
@@ -95,7 +100,7 @@ class LinKvNode final : public AnyStoreNode {
     const auto [client, message_id] = clients_.assign(request.id);
     queue_input(fmt::format("c{}", client), request_body(request, message_id));
     try {
-      run(host);
+      run(host, true);
     } catch (sim::NodeFailure& failure) {
       if (is_first_of_its_kind && failure.violation.sentence.starts_with("exited")) {
         failure.violation.sentence +=
@@ -112,23 +117,32 @@ class LinKvNode final : public AnyStoreNode {
 
   void on_written(stores::Host& host, u64 /*number*/) override {
     process_.error_output().clear();
-    queue_input("disk", disk_.on_written());
+    const std::optional<Json> reply = disk_.on_written();
+    if (!reply) return;
+    queue_input("disk", *reply);
     run(host);
   }
 
   [[nodiscard]] std::string_view printed() const override { return process_.error_output(); }
   [[nodiscard]] bool is_lost() const override { return process_.is_lost(); }
   std::string describe_threads() override {
-    try {
-      return (is_initialized_ ? "" : fmt::format("{}\n", sim::kNoInitReply)) +
-             (is_lost() ? "" : process_.describe_threads());
-    } catch (const sim::NodeFailure&) {
-      return {};
+    std::string text;
+    if (!is_initialized_) {
+      text = fmt::format("{}{}\n", sim::kNoInitReply,
+                         process_.output().empty() ? "; does it flush its output?" : "");
     }
+    // Other text may only be a line that the node is still printing.
+    if (is_initialized_ ? process_.output().ends_with('}') : !process_.output().empty()) {
+      text += fmt::format("{}has printed no newline after `{}`\n", is_initialized_ ? "" : "it ",
+                          sim::printable(process_.output(), kTextBytesShown));
+    }
+    if (!last_error_.empty()) text += fmt::format("its last error for a client: {}\n", last_error_);
+    return is_lost() ? text : text + process_.describe_threads();
   }
+  std::string stop(sim::Unsynced unsynced) override { return process_.stop(unsynced); }
 
  private:
-  [[nodiscard]] std::string name() const { return fmt::format("n{}", id_); }
+  [[nodiscard]] std::string name() const { return name_of_node(id_, nodes_); }
 
   void queue_envelope(std::string_view message) {
     input_ += fmt::format("{{\"id\":{},{}\n", ++messages_received_, message.substr(1));
@@ -148,25 +162,25 @@ class LinKvNode final : public AnyStoreNode {
   }
 
   /// Runs the program until it waits for something other than a disk read.
-  void run(stores::Host& host) {
+  void run(stores::Host& host, bool has_request = false) {
     i64 deadline = 0;
     u64 steps = 0;
     do {
-      deadline =
-          process_.step({.kind = is_initialized_ ? StepKind::run : StepKind::run_without_delays,
-                         .now_ns = host.now().count(),
-                         .seed = host.random(UINT64_MAX),
-                         .polling_pause_ns = polling_pause_.count()},
-                        std::exchange(input_, {}));
+      deadline = process_
+                     .take_turn({.now = sim::VirtualTime{host.now().count()},
+                                 .seed = host.random(UINT64_MAX),
+                                 .bytes = std::exchange(input_, {}),
+                                 .is_initialized = is_initialized_,
+                                 .is_client_request = has_request})
+                     .value;
+      if (process_.has_synced_a_file()) disk_.note_synced_file(host);
       report_protocol_errors([&] {
         route_output(host);
         if (++steps > kImmediateRepliesMax) throw NodeProtocolError{"reads its disk endlessly"};
       });
     } while (!input_.empty());
-    if (deadline > snowflk::maelstrom::kNoDeadline / 2) return host.cancel_timer(kWakeupTimer);
-    // With exact timers, nodes that use the same timeouts would stay in lockstep forever.
-    const u64 lateness = mix64(timer_seed_ + static_cast<u64>(deadline)) % kTimerLatenessMaxNs;
-    host.set_timer(kWakeupTimer, stores::Time{deadline} - host.now() + stores::Time{lateness});
+    if (deadline > sim::kEndOfTime.value / 2) return host.cancel_timer(kWakeupTimer);
+    host.set_timer(kWakeupTimer, stores::Time{deadline} - host.now());
   }
 
   void route_output(stores::Host& host) {
@@ -190,7 +204,9 @@ class LinKvNode final : public AnyStoreNode {
       const Json& source = expect_member(message, "src");
       host.send(static_cast<u32>(node), message_name_of(body), envelope(source, destination, body));
     };
-    if (const u64 node = number_in_name(destination, 'n'); 1 <= node && node <= nodes_) {
+    const u64 node = destination == "n0" ? nodes_ : number_in_name(destination, 'n');
+    if (1 <= node && node <= nodes_ &&
+        destination == name_of_node(static_cast<u32>(node), nodes_)) {
       return send_to(node);
     }
     if (const u64 client = number_in_name(destination, 'c');
@@ -210,8 +226,11 @@ class LinKvNode final : public AnyStoreNode {
           "the store themselves",
           destination)};
     }
-    program::throw_invalid_value(Json(destination), "\"dest\"",
-                                 fmt::format("a node from n1 to n{}, a client or disk", nodes_));
+    const u32 first = launcher().has_node_n0 ? 0 : 1;
+    program::throw_invalid_value(
+        Json(destination), "\"dest\"",
+        fmt::format("a node from n{} to n{}, a client or disk{}", first, first + nodes_ - 1,
+                    destination == "n0" ? " (with --node-count, the names begin with n0)" : ""));
   }
 
   void finish_initialization(const Json& body) {
@@ -236,7 +255,14 @@ class LinKvNode final : public AnyStoreNode {
     if (operation == operations_.end()) return;
     auto& [request, state] = *operation;
     const ClientOutcome outcome = outcome_of_reply(state.kind, body);
+    if (outcome.kind != ClientOutcome::Kind::result) {
+      last_error_ =
+          sim::printable(describe_message_body({}, sim::dump_exact_json(body)), kTextBytesShown);
+    }
     if (outcome.kind == ClientOutcome::Kind::unknown) {
+      if (body.contains("text")) {
+        process_.error_output() += fmt::format("snowflk: it replies with {}\n", last_error_);
+      }
       operations_.erase(operation);  // The client times out.
       return;
     }
@@ -253,12 +279,11 @@ class LinKvNode final : public AnyStoreNode {
   u32 id_;
   u32 nodes_;
   bool is_restart_;
-  stores::Time polling_pause_;
-  u64 timer_seed_;
   bool is_initialized_ = false;
   u64 messages_received_ = 0;
   std::string input_;                         // the lines for the next step
   std::map<u64, OperationState> operations_;  // by request id
+  std::string last_error_;                    // in a reply to a client
   ClientNames clients_;
   DiskService disk_;
   NodeProcess process_;

@@ -1,50 +1,36 @@
 #include "sim/host/maelstrom/node_process.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <unistd.h>
-
-#include <cstring>
-#include <system_error>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
-#include "sim/host/os/linux.hpp"
+#include "sim/host/maelstrom/stack_dumps.hpp"
+#include "sim/host/node/line_process.hpp"
+#include "sim/host/supervisor/supervisor.hpp"
 #include "sim/systems/maelstrom/uncaught_error.hpp"
 
 namespace snowflk::host::maelstrom {
 namespace {
 
-using snowflk::maelstrom::kStepBytesMax;
-using snowflk::maelstrom::RecordHeader;
+using supervisor::NodeRequest;
+using supervisor::NodeResponse;
+using supervisor::NodeStatus;
 
-std::string bytes_of_step(const StepHeader& header) {
-  const auto bytes = std::bit_cast<std::array<char, sizeof header>>(header);
-  return {bytes.data(), bytes.size()};
+/// An image fixes the random numbers that its program draws while it loads, such as the seed of
+/// Python's `random`. So each node has its own images, and a run picks one of these many.
+constexpr u64 kImagesPerNode = 4;
+
+std::string threads_text(const NodeResponse& response) {
+  return response.text + summarize_stack_dumps(response.stack_dumps);
 }
 
-/// A pipe whose ends are closed when it goes out of scope, unless they have been taken.
-struct NodePipe {
-  NodePipe() {
-    if (os::open_pipe(ends)) return;
-    throw std::system_error{errno, std::generic_category(), "cannot open a pipe for a node"};
-  }
-  ~NodePipe() { std::ranges::for_each(ends, program::close_if_open); }
-  NodePipe(const NodePipe&) = delete;
-  NodePipe& operator=(const NodePipe&) = delete;
-  std::array<int, 2> ends{-1, -1};
-};
-
-sim::Violation deadlock_violation(std::string_view threads) {
-  std::string text = "is deadlocked";
-  for (const char* separator = ": "; const std::string& line : sim::printable_lines(threads)) {
-    text += std::exchange(separator, "; ") + line;
-  }
-  return sim::violation_of("assertion", text, "deadlock");
+sim::Violation stuck_violation(std::string sentence, std::string_view rule,
+                               const NodeResponse& response) {
+  sim::Violation violation = sim::violation_of("assertion", std::move(sentence), std::string{rule});
+  violation.details = fmt::format("its threads:\n  {}\n",
+                                  fmt::join(sim::printable_lines(threads_text(response)), "\n  "));
+  return violation;
 }
 
 /// A node that exits. Its last error message is part of the failure's identity, so that the
@@ -64,129 +50,104 @@ sim::Violation exit_violation(const std::string& how, std::string_view error_out
   return violation;
 }
 
+sim::Violation violation_for(const NodeResponse& response, std::string_view error_output) {
+  switch (response.status) {
+    case NodeStatus::exited:
+      return exit_violation(
+          program::describe_exit_code(program::exit_code_of_status(response.wait_status)),
+          error_output);
+    case NodeStatus::deadlocked: return stuck_violation("is deadlocked", "deadlock", response);
+    case NodeStatus::spins:
+      return stuck_violation(
+          "has a thread that runs without waiting (it spins, or needs a longer --node-timeout)",
+          sim::kHangRule, response);
+    case NodeStatus::floods:
+      return sim::interface_violation("writes more than 16 MiB without waiting");
+    case NodeStatus::ignores_input:
+      return sim::fatal("leaves more than 16 MiB of standard input unread");
+    case NodeStatus::waits:
+    case NodeStatus::limit: break;
+  }
+  return {.property = "simulator_limit",
+          .kind = sim::ViolationKind::limit,
+          .sentence = "cannot be simulated: " + sim::printable(response.text)};
+}
+
 }  // namespace
 
-NodeProcess::NodeProcess(const NodeStart& start)
-    : launcher_(launchers_instance()->launcher_for(start)),
-      error_output_(launcher_->startup_output) {
-  NodePipe steps;
-  NodePipe records;
-  launcher_->lines.input() = fmt::format("start {} {}\n", os::path_of_own_file(steps.ends[0]),
-                                         os::path_of_own_file(records.ends[1]));
-  id_ = launcher_->lines.exchange(launchers_instance()->timeout());
-  if (id_.starts_with('-')) {
-    throw std::system_error{EAGAIN, std::generic_category(), "cannot start a process for a node"};
-  }
-  step_file_ = std::exchange(steps.ends[1], -1);
-  record_file_ = std::exchange(records.ends[0], -1);
-  ::fcntl(step_file_, F_SETFL, O_NONBLOCK);
+Launcher& launcher() {
+  static Launcher instance;
+  return instance;
 }
 
-NodeProcess::~NodeProcess() {
-  try {
-    end();
-  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the launcher has been killed.
-  }
+void forget_loaded_programs() {
+  const auto& link = launcher().link;
+  if (link && link->is_usable()) link->exchange({.kind = NodeRequest::Kind::forget_images});
 }
 
-int NodeProcess::end() {
-  const bool is_running = !is_lost();
-  const std::string id = std::exchange(id_, {});
-  if (const std::string stop = bytes_of_step({.kind = StepKind::stop}); is_running) {
-    std::ignore = ::write(step_file_, stop.data(), stop.size());
+void NodeProcess::start(const NodeStart& start) {
+  Launcher& shared = launcher();
+  if (!shared.link || !shared.link->is_usable()) {
+    shared.link = supervisor::start_node_supervisor(shared.program);
   }
-  program::close_if_open(step_file_);
-  program::close_if_open(record_file_);
-  if (!is_running) return 0;
-  launcher_->lines.input() = fmt::format("end {}\n", id);
-  const std::string status{launcher_->lines.exchange(launchers_instance()->timeout())};
-  return program::exit_code_of_status(std::atoi(status.c_str()));
+  link_ = shared.link;
+  handle_ = ++shared.last_handle;
+  // After a restart, a program must not draw the same numbers again: it may use them as ids.
+  const bool uses_image = !shared.loads_at_each_start && !start.is_restart;
+  const u64 variant = start.node * kImagesPerNode + start.seed % kImagesPerNode;
+  take_turn(
+      {.kind = NodeRequest::Kind::start,
+       .now = start.now,
+       .seed = start.seed,
+       .bytes = start.files,
+       .node = start.node,
+       .load_seed = mix64(uses_image ? variant : start.seed),
+       .uses_image = uses_image,
+       .polling_pause = std::clamp(start.time_scale / 24, milliseconds(16), milliseconds(160))});
 }
 
-// One thread's panic often ends a process only later, such as through a poisoned mutex.
-void NodeProcess::remember_first_panic() {
+NodeProcess::~NodeProcess() { end(); }
+
+void NodeProcess::end() {
+  if (!is_lost()) link_->exchange({.kind = NodeRequest::Kind::end, .handle = handle_});
+  link_.reset();
+}
+
+sim::VirtualTime NodeProcess::take_turn(NodeRequest request) {
+  request.handle = handle_;
+  const NodeResponse response = link_->exchange(request);
+  output_ += response.output;
+  error_output_ += response.error_output;
+  has_synced_ = response.has_synced;
+  // One thread's panic often ends a process only later, such as through a poisoned mutex.
   if (first_panic_.empty()) first_panic_ = sim::find_uncaught_error(error_output_);
+  if (error_output_.size() > program::kStderrBytesMax) {
+    error_output_.replace(0, error_output_.size() - program::kStderrBytesMax + 3, "...");
+  }
+  if (response.status != NodeStatus::waits) fail(response);
+  return response.deadline;
 }
 
-void NodeProcess::fail(sim::Violation violation) {
+void NodeProcess::fail(const NodeResponse& response) {
   end();
-  remember_first_panic();
+  sim::Violation violation = violation_for(response, error_output_);
   if (!first_panic_.empty() && !sim::format_stderr_tail(error_output_).contains(first_panic_[0])) {
-    violation.details = fmt::format("its first panic:\n  {}\n", fmt::join(first_panic_, "\n  "));
+    violation.details += fmt::format("its first error:\n  {}\n", fmt::join(first_panic_, "\n  "));
   }
   throw sim::NodeFailure{std::move(violation), error_output_};
 }
 
-std::optional<std::string> NodeProcess::take_records() {
-  constexpr std::size_t kReasonBytesMax = 500;
-  std::string_view rest = received_;
-  std::optional<std::string> last_payload;
-  for (RecordHeader header; rest.size() >= sizeof header;) {
-    std::memcpy(&header, rest.data(), sizeof header);
-    if (header.size + output_.size() > kStepBytesMax) {
-      fail(sim::interface_violation("writes more than 16 MiB without waiting"));
-    }
-    if (rest.size() - sizeof header < header.size) break;
-    const std::string_view payload = rest.substr(sizeof header, header.size);
-    rest.remove_prefix(sizeof header + header.size);
-    switch (header.kind) {
-      case RecordKind::output: output_ += payload; break;
-      case RecordKind::error_output: error_output_ += payload; break;
-      case RecordKind::idle:
-      case RecordKind::threads: last_payload = payload; break;
-      case RecordKind::failed:
-        fail(exit_violation(sim::printable(payload, kReasonBytesMax), error_output_));
-      case RecordKind::deadlock: fail(deadlock_violation(payload));
-      case RecordKind::unsupported:
-        fail(sim::interface_violation(sim::printable(payload, kReasonBytesMax)));
-    }
-  }
-  if (error_output_.size() > program::kStderrBytesMax) {
-    remember_first_panic();
-    error_output_.replace(0, error_output_.size() - program::kStderrBytesMax + 3, "...");
-  }
-  received_.erase(0, received_.size() - rest.size());
-  return last_payload;
-}
-
-std::string NodeProcess::exchange(StepHeader header, std::string_view input) {
-  header.size = static_cast<u32>(input.size());
-  const std::string step = bytes_of_step(header).append(input);
-  std::string_view unsent = step;
-  const Duration timeout = launchers_instance()->timeout();
-  for (program::PollTimeout time_limit{timeout}; !time_limit.has_expired();) {
-    if (!unsent.empty()) {
-      const ssize_t written = ::write(step_file_, unsent.data(), unsent.size());
-      unsent.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
-    }
-    pollfd files[]{{record_file_, POLLIN, 0}, {step_file_, POLLOUT, 0}};
-    ::poll(files, unsent.empty() ? 1 : 2, program::PollTimeout::kSliceMs);
-    if (files[0].revents == 0) continue;
-    if (program::read_into(record_file_, received_) == 0) {
-      fail(exit_violation(program::describe_exit_code(end()), error_output_));
-    }
-    if (auto payload = take_records()) return *std::move(payload);
-  }
-  launcher_->lines.end();  // A WASI node cannot be stopped on its own.
-  sim::Violation hang = sim::fatal(fmt::format(
-      "has a thread that runs for {} without waiting (it spins, or needs a longer --node-timeout)",
-      print(timeout)));
-  hang.rule = sim::kHangRule;
-  fail(std::move(hang));
-}
-
-i64 NodeProcess::step(StepHeader header, std::string_view input) {
-  const std::string payload = exchange(header, input);
-  remember_first_panic();
-  i64 deadline = 0;
-  std::memcpy(&deadline, payload.data(), std::min(payload.size(), sizeof deadline));
-  return deadline;
-}
-
 std::string NodeProcess::describe_threads() {
-  std::string threads = exchange({.kind = StepKind::describe_threads}, {});
+  const NodeResponse response =
+      link_->exchange({.kind = NodeRequest::Kind::describe, .handle = handle_});
   end();
-  return threads;
+  return threads_text(response);
+}
+
+std::string NodeProcess::stop(sim::Unsynced unsynced) {
+  const NodeResponse response = std::exchange(link_, {})->exchange(
+      {.kind = NodeRequest::Kind::stop, .handle = handle_, .unsynced = unsynced});
+  return response.status == NodeStatus::waits ? response.text : "";
 }
 
 }  // namespace snowflk::host::maelstrom

@@ -1,53 +1,71 @@
-// One running node of a Maelstrom program: the simulator's side of step_protocol.hpp.
+// One running node of a Maelstrom program: the engine's side of node_protocol.hpp.
 #pragma once
 
-#include "sim/host/maelstrom/launchers.hpp"
-#include "sim/host/maelstrom/step_protocol.hpp"
+#include <memory>
+#include <optional>
+
+#include "sim/base/violation.hpp"
+#include "sim/host/supervisor/nodes/node_protocol.hpp"
 
 namespace snowflk::host::maelstrom {
 
-using snowflk::maelstrom::RecordKind;
-using snowflk::maelstrom::StepHeader;
-using snowflk::maelstrom::StepKind;
+/// The program of the `--maelstrom` command, and this process's supervisor for it.
+struct Launcher {
+  supervisor::NodeProgram program;
+  bool loads_at_each_start = false;
+  bool has_node_n0 = false;  // The last node has that name.
+  std::shared_ptr<supervisor::NodeLink> link{};
+  u64 last_handle = 0;
+};
+Launcher& launcher();
 
-/// All functions throw NodeFailure if the node exits, hangs or does something unsupported.
+/// Makes the next run load the program again, so that repeating a run also repeats that.
+void forget_loaded_programs();
+
+struct NodeStart {
+  u32 node = 0;
+  bool is_restart = false;
+  sim::VirtualTime now{};
+  u64 seed = 0;
+  Duration time_scale{};
+  std::string files{};  // from stop()
+};
+
+/// All functions throw NodeFailure if the node exits, hangs or reaches a limit of the supervisor.
 class NodeProcess {
  public:
-  explicit NodeProcess(const NodeStart& start);
+  NodeProcess() = default;
   ~NodeProcess();
   NodeProcess(const NodeProcess&) = delete;
   NodeProcess& operator=(const NodeProcess&) = delete;
 
-  /// Whether the process is unusable: its launcher was killed, or was inherited by fork().
-  [[nodiscard]] bool is_lost() const { return id_.empty() || !launcher_->lines.is_usable(); }
-  /// Runs the node until all its threads wait. Returns the time of its next timer, or kNoDeadline.
-  i64 step(StepHeader header, std::string_view input);
-  /// Also ends the process.
+  /// Runs the program until it waits for the first time.
+  void start(const NodeStart& start);
+  /// Whether the process is unusable: it has ended, or was inherited by fork().
+  [[nodiscard]] bool is_lost() const { return !link_ || !link_->is_usable(); }
+  /// Runs the node until all its threads wait. Returns the time of its next turn.
+  sim::VirtualTime take_turn(supervisor::NodeRequest request);
+  // These also end the process.
   std::string describe_threads();
+  /// Returns the node's files.
+  std::string stop(sim::Unsynced unsynced);
 
-  // Steps append to these, and the caller removes what it has used.
+  // Turns append to these, and the caller removes what it has used.
   std::string& output() { return output_; }
   std::string& error_output() { return error_output_; }
   [[nodiscard]] const std::string& error_output() const { return error_output_; }
+  [[nodiscard]] bool has_synced_a_file() const { return has_synced_; }
 
  private:
-  /// Sends a step, and returns the payload of its last record.
-  std::string exchange(StepHeader header, std::string_view input);
-  /// Consumes the complete records in `received_`. Returns the payload of a step's last record.
-  std::optional<std::string> take_records();
-  /// Returns the exit code.
-  int end();
-  void remember_first_panic();
-  [[noreturn]] void fail(sim::Violation violation);
+  void end();
+  [[noreturn]] void fail(const supervisor::NodeResponse& response);
 
-  std::shared_ptr<Launcher> launcher_;
-  std::string id_;  // the launcher's name for this node; empty once it has ended
-  int step_file_ = -1;
-  int record_file_ = -1;
-  std::string received_;
+  std::shared_ptr<supervisor::NodeLink> link_;  // null once it has ended
+  u64 handle_ = 0;
   std::string output_;
   std::string error_output_;
   std::vector<std::string> first_panic_;
+  bool has_synced_ = false;
 };
 
 }  // namespace snowflk::host::maelstrom

@@ -27,12 +27,18 @@ std::optional<Json> DiskService::handle(stores::Host& host, const Json& request)
     values_.erase(key);
     host.remove(key);
   }
-  pending_replies_.push_back(std::move(reply));
+  pending_replies_.emplace_back(std::in_place, std::move(reply));
   return std::nullopt;
 }
 
-Json DiskService::on_written() {
-  Json reply = std::move(pending_replies_.front());
+void DiskService::note_synced_file(stores::Host& host) {
+  if (std::exchange(has_synced_file_, true)) return;
+  host.write("(it syncs files)", "true");
+  pending_replies_.emplace_back();
+}
+
+std::optional<Json> DiskService::on_written() {
+  std::optional<Json> reply = std::move(pending_replies_.front());
   pending_replies_.pop_front();
   return reply;
 }

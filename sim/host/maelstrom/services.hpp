@@ -16,12 +16,15 @@ class DiskService {
 
   /// Returns the body of the reply, or nothing if that must wait for on_written().
   std::optional<Json> handle(stores::Host& host, const Json& request);
-  /// Returns the body of the reply to the oldest write in flight.
-  Json on_written();
+  /// Lets the engine know that the node keeps its state in files, by writing once in its place.
+  void note_synced_file(stores::Host& host);
+  /// Returns the body of the reply to the oldest write in flight, if the node has asked for it.
+  std::optional<Json> on_written();
 
  private:
   std::map<std::string, std::string> values_;  // as JSON, including the writes in flight
-  std::deque<Json> pending_replies_;
+  std::deque<std::optional<Json>> pending_replies_;
+  bool has_synced_file_ = false;
 };
 
 /// `snowflk`: assertions about the node's internals. It never replies.

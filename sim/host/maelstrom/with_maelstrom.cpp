@@ -1,5 +1,7 @@
 #include "sim/host/maelstrom/with_maelstrom.hpp"
 
+#include <unistd.h>
+
 #include <cstdlib>
 
 #include <fmt/format.h>
@@ -10,9 +12,11 @@
 #include "sim/base/user/user_frame.hpp"
 #include "sim/base/workers.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/base/parse.hpp"
 #include "sim/host/base/user_code.hpp"
-#include "sim/host/maelstrom/launchers.hpp"
 #include "sim/host/maelstrom/lin_kv_node.hpp"
+#include "sim/host/maelstrom/node_process.hpp"
+#include "sim/host/server/program_environment.hpp"
 #include "sim/systems/maelstrom/maelstrom_faults.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
 #include "sim/systems/user/time_scale.hpp"
@@ -45,29 +49,69 @@ std::string chosen_faults(const AnyProtocol& program, const ProgramOptions& opti
   return fmt::format("{}", fmt::join(names, ","));
 }
 
-void discard_launchers() { maelstrom::launchers_instance()->clear(); }
+/// A node inherits the user's variables, as in Maelstrom, apart from those that vary from one
+/// command to the next.
+std::vector<std::string> node_environment() {
+  std::vector<std::string> variables = repeatable_environment();
+  variables.emplace_back("PYTHONFAULTHANDLER=1");
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view variable = *entry;
+    const std::string_view prefix = variable.substr(0, variable.find('=') + 1);
+    if (prefix == "_=" || prefix == "OLDPWD=" || prefix == "SHLVL=") continue;
+    const auto own =
+        std::ranges::find_if(variables, [&](auto& it) { return it.starts_with(prefix); });
+    if (own == variables.end()) {
+      variables.emplace_back(variable);
+    } else if (prefix == "ASAN_OPTIONS=" || prefix == "ERL_ZFLAGS=") {
+      *own = fmt::format("{} {}", variable, own->substr(prefix.size()));
+    }
+  }
+  return variables;
+}
+
+OrExit<supervisor::NodeProgram> read_node_program(const ProgramOptions& options) {
+  const std::vector<std::string> words = split_shell_words(options.command);
+  const auto name = std::ranges::find_if(words, [](auto& word) { return !word.contains('='); });
+  if (name != words.end() && name->ends_with(".wasm")) {
+    return usage_error(
+        "--maelstrom: {} is WebAssembly. Build a native program instead; for Go: go build -o node",
+        sim::printable(*name));
+  }
+  return supervisor::NodeProgram{.command = options.command,
+                                 .arguments = {name, words.end()},
+                                 .environment = node_environment(),
+                                 .assignments = {words.begin(), name},
+                                 .cpu_time_max = options.timeout};
+}
 
 }  // namespace
 
 Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Action& action) {
   auto words = prepare_program_options(target, options, sim::kMaelstromFaultNames);
   if (!words) return words.error();
-
-  std::at_quick_exit(discard_launchers);  // Reaps the programs when a worker exits.
+  const auto node_program = read_node_program(options);
+  if (!node_program) return node_program.error();
+  maelstrom::launcher() = {.program = *node_program,
+                           .loads_at_each_start = options.process_per_start,
+                           .has_node_n0 = options.node_count != 0};
+  if (options.node_count != 0) {
+    words->insert(words->end(), {"--node-count", std::to_string(options.node_count)});
+  }
+  std::at_quick_exit([] { maelstrom::launcher().link.reset(); });  // Reaps a worker's programs.
   try {
-    maelstrom::launchers_instance().emplace(options).launcher_for({.node = 1});
+    maelstrom::NodeProcess{}.start({.node = 1});
   } catch (const sim::NodeFailure& failure) {
     print_error(fmt::format("--maelstrom: `{}` {}", sim::printable(options.command),
                             failure.violation.sentence));
-    fmt::print(stderr, "{}", sim::format_stderr_tail(failure.printed));
-    return Exit::usage;
+    fmt::print(stderr, "{}{}", failure.violation.details, sim::format_stderr_tail(failure.printed));
+    return failure.violation.kind == sim::ViolationKind::limit ? Exit::unfinished : Exit::usage;
   }
   const AnyStore store{.start = maelstrom::start_lin_kv_node, .has_cas = true};
   const AnyProtocol program{.name = "the program",
                             .messages = {std::string{sim::kAnyMessageName}},
                             .describe = maelstrom::describe_message,
                             .command = options.command,
-                            .renew = [] { maelstrom::launchers_instance()->renew(); },
+                            .renew = maelstrom::forget_loaded_programs,
                             .store = &store,
                             .system = &sim::maelstrom_system()};
   const UserCodeGuard code{*sim::with_maelstrom_faults(program, chosen_faults(program, options)),

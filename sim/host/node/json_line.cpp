@@ -31,6 +31,14 @@ constexpr std::size_t kExcerptBytes = 100;
       throw NodeProtocolError{
           fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, excerpt)};
   }
+  if (line.starts_with('{') && error.byte > 1) {
+    const std::size_t at = std::min(error.byte - 1, line.size());
+    const std::size_t begin = at - std::min(at, kExcerptBytes / 2);
+    throw NodeProtocolError{
+        fmt::format("prints a line that is not a JSON object from byte {} on, in `{}{}`{}", at + 1,
+                    begin == 0 ? "" : "...", sim::printable(line.substr(begin), kExcerptBytes),
+                    line.substr(at - 1).starts_with("}{") ? " (two messages share the line)" : "")};
+  }
   throw NodeProtocolError{fmt::format(
       "prints `{}`, which is not a JSON object (other text belongs on standard error)", excerpt)};
 }

@@ -66,6 +66,41 @@ constexpr int kNotFound = 127;
   ::_exit(exit_code_of_status(status));
 }
 
+/// Measures a timeout in real time, around calls to poll(2).
+class PollTimeout {
+ public:
+  /// One poll uses up at most this much of the timeout, so that suspending this process does not
+  /// make a child look hung.
+  static constexpr int kSliceMs = 100;
+
+  explicit PollTimeout(Duration timeout) : time_left_(timeout) {}
+  /// Call after each poll.
+  bool has_expired();
+
+ private:
+  Duration time_left_;
+  std::chrono::steady_clock::time_point last_poll_ = std::chrono::steady_clock::now();
+};
+
+bool PollTimeout::has_expired() {
+  const auto before = std::exchange(last_poll_, std::chrono::steady_clock::now());
+  time_left_ = time_left_ - std::min(Duration{(last_poll_ - before) / std::chrono::nanoseconds{1}},
+                                     milliseconds(kSliceMs));
+  return time_left_ <= Duration{0};
+}
+
+/// Appends to `text`, and returns the result of read(2).
+ssize_t read_into(int file, std::string& text) {
+  std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
+  const ssize_t bytes_read = ::read(file, buffer.data(), buffer.size());
+  if (bytes_read > 0) text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
+  return bytes_read;
+}
+
+void close_if_open(int& file) {
+  if (file >= 0) ::close(std::exchange(file, -1));
+}
+
 }  // namespace
 
 int exit_code_of_status(int status) {
@@ -78,24 +113,6 @@ std::string describe_exit_code(int code) {
   const std::string signal = os::signal_name(code - kSignalExitBase);
   if (!signal.empty()) return fmt::format("was killed by {}", signal);
   return fmt::format("exited with code {}", code);
-}
-
-bool PollTimeout::has_expired() {
-  const auto before = std::exchange(last_poll_, std::chrono::steady_clock::now());
-  time_left_ = time_left_ - std::min(Duration{(last_poll_ - before) / std::chrono::nanoseconds{1}},
-                                     milliseconds(kSliceMs));
-  return time_left_ <= Duration{0};
-}
-
-ssize_t read_into(int file, std::string& text) {
-  std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
-  const ssize_t bytes_read = ::read(file, buffer.data(), buffer.size());
-  if (bytes_read > 0) text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
-  return bytes_read;
-}
-
-void close_if_open(int& file) {
-  if (file >= 0) ::close(std::exchange(file, -1));
 }
 
 LineProcess::LineProcess(const std::string& command, const std::function<void()>& prepare)

@@ -22,26 +22,6 @@ std::string describe_exit_code(int code);
 /// Converts a status of wait(2) to such a code.
 int exit_code_of_status(int status);
 
-/// Measures a timeout in real time, around calls to poll(2).
-class PollTimeout {
- public:
-  /// One poll uses up at most this much of the timeout, so that suspending this process does not
-  /// make a child look hung.
-  static constexpr int kSliceMs = 100;
-
-  explicit PollTimeout(Duration timeout) : time_left_(timeout) {}
-  /// Call after each poll.
-  bool has_expired();
-
- private:
-  Duration time_left_;
-  std::chrono::steady_clock::time_point last_poll_ = std::chrono::steady_clock::now();
-};
-
-/// Appends to `text`, and returns the result of read(2).
-ssize_t read_into(int file, std::string& text);
-void close_if_open(int& file);
-
 class LineProcess {
  public:
   /// Runs `command` in a shell. If given, `prepare` runs in the new process just before that.

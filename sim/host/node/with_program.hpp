@@ -16,6 +16,7 @@ struct ProgramOptions {
   std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
+  u32 node_count = 0;                       // --node-count
   std::string flag = "--node";              // the option that has given the command
   std::string client;                       // --client
   std::string disk;                         // --disk

@@ -4,7 +4,6 @@
 #include <malloc.h>
 #include <sched.h>
 #include <sys/mman.h>
-#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -105,12 +104,6 @@ void kill_and_await_supervisors(pid_t child) {
 
 void skip_exit_handlers() {
   ::on_exit([](int status, void*) { ::_exit(status); }, nullptr);
-}
-
-void disable_address_randomization() { ::personality(ADDR_NO_RANDOMIZE); }
-
-std::string path_of_own_file(int file) {
-  return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file);
 }
 
 void close_files_from(int first) {

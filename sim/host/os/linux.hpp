@@ -29,12 +29,6 @@ void kill_and_await_supervisors(pid_t child);
 /// Makes exit() skip the handlers and destructors that are registered so far.
 void skip_exit_handlers();
 
-/// Makes the programs that this process executes use the same addresses each time. Does nothing
-/// where that is forbidden, as in Docker's default configuration.
-void disable_address_randomization();
-/// A path by which another process of the same user can open this process's descriptor.
-std::string path_of_own_file(int file);
-
 /// Closes every file descriptor from `first` up.
 void close_files_from(int first);
 /// Like pipe(), but exec closes both ends. Returns false and sets errno on failure.

@@ -10,6 +10,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/base/user_code.hpp"
+#include "sim/host/server/program_environment.hpp"
 #include "sim/host/supervisor/supervisor.hpp"
 #include "sim/systems/server/server_program.hpp"
 #include "sim/systems/server/server_system.hpp"
@@ -21,16 +22,9 @@ namespace {
 /// A variable that differs between two shells would make a replay differ. So the programs get only
 /// those that say where things are installed.
 std::vector<std::string> server_environment() {
-  std::vector<std::string> variables{
-      "USER=snowflk",
-      "LOGNAME=snowflk",
-      "LANG=C.UTF-8",
-      "TZ=UTC",
-      "TERM=dumb",
-      "NO_COLOR=1",
-      "PYTHONDONTWRITEBYTECODE=1",
-      "ASAN_OPTIONS=detect_leaks=0:verify_asan_link_order=0",  // LeakSanitizer needs ptrace.
-      "OPENSSL_ia32cap=~0x4000000000000000:~0x40000"};         // It must not use RDRAND and RDSEED.
+  std::vector<std::string> variables = repeatable_environment();
+  variables.insert(variables.begin(), {"USER=snowflk", "LOGNAME=snowflk", "LANG=C.UTF-8", "TZ=UTC",
+                                       "TERM=dumb", "NO_COLOR=1"});
   for (const std::string_view name :
        {"PATH", "HOME", "LD_LIBRARY_PATH", "JAVA_HOME", "CLASSPATH", "NODE_PATH", "PYTHONPATH"}) {
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet.

@@ -30,6 +30,10 @@ class MaelstromNode final : public StoreNode {
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<MaelstromNode>(*this);
   }
+  void lose_power(Unsynced unsynced) override { pending_crash_ = unsynced; }
+  void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
+  // Its timers include those of idle threads, such as the JVM's, so they say nothing.
+  [[nodiscard]] Duration longest_timer() const override { return {}; }
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void after_step(World& world, const node::Effects& effects) override;
   [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,
@@ -38,13 +42,42 @@ class MaelstromNode final : public StoreNode {
   /// When the node last sent to several peers at once, as a leader or a candidate does.
   [[nodiscard]] VirtualTime last_broadcast() const { return last_broadcast_; }
 
+ protected:
+  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
+  [[nodiscard]] std::map<std::string, std::string> other_stored_values() const override {
+    return {{kSavedFilesName, files_}};
+  }
+
  private:
+  void take_files();
   void check_send_rate(World& world, const node::Effects& effects);
 
+  std::string files_;                      // as they were at its last start
+  std::optional<Unsynced> pending_crash_;  // It has crashed, and `files_` is not yet updated.
   VirtualTime last_broadcast_;
   VirtualTime window_start_;
   i64 excess_sends_ = 0;  // messages sent minus messages received, since `window_start_`
 };
+
+void MaelstromNode::take_files() {
+  AnyStoreNode* const program = store_node();
+  if (program == nullptr || program->is_lost()) return;
+  files_ = static_cast<MaelstromProgram*>(program)->stop(*std::exchange(pending_crash_, {}));
+}
+
+void MaelstromNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) {
+  if (!pending_crash_) pending_crash_ = Unsynced::kept;
+  take_files();
+  StoreNode::crash(host, unsynced, triggers);
+}
+
+// In a copy of a world, the program may not have run at its crash. Then it must run again first.
+void MaelstromNode::start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) {
+  if (pending_crash_) rebuild(step);
+  if (pending_crash_) take_files();
+  pending_crash_.reset();
+  StoreNode::start(step, incarnation, entropy);
+}
 
 void MaelstromNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   if (std::holds_alternative<node::FrameReceived>(input)) excess_sends_ -= 1;
@@ -90,8 +123,8 @@ void MaelstromNode::check_send_rate(World& world, const node::Effects& effects) 
 constexpr DiskWarnings kMaelstromDiskWarnings{
     .no_restarts = nullptr,
     .no_disk =
-        "the nodes restart, but acknowledge writes without ever using the disk service, so they "
-        "lose their state; use the service, or remove `restarts` from --faults"};
+        "the nodes restart, but acknowledge writes without ever syncing a file or using the disk "
+        "service, so they lose their state; do either, or remove `restarts` from --faults"};
 
 class MaelstromChecks final : public StoreChecks {
  public:
@@ -122,7 +155,8 @@ void add_thread_states(const World& world, Violation& violation) {
     for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
       text += fmt::format("  n{}: {}\n", host.id.value, line);
       // The refusals that the sentence counts were then the simulator's own.
-      if (line == kNoInitReply) violation.sentence = fmt::format("node {} {}", host.id.value, line);
+      if (line.starts_with(kNoInitReply))
+        violation.sentence = fmt::format("node {} {}", host.id.value, line);
     }
   }
   if (!text.empty()) violation.details += "the threads at the end:\n" + text;
@@ -220,13 +254,12 @@ class MaelstromChecking final : public StoreChecking {
     if (violation.property == "determinism") {
       return violation.details +
              "note: With --maelstrom, clocks and random numbers are under control. The simulator "
-             "does not control files that change between runs, the processor's time stamp counter "
-             "and random numbers, or, in most containers, memory addresses.\n";
+             "does not control real files that change between runs, the processor's random "
+             "numbers, or loops that count while they wait.\n";
     }
     if (violation.property == "interface") {
       return violation.details +
-             "the rule: A node follows Maelstrom's protocol, and does only what the simulator can "
-             "control (docs/test/YOUR_SYSTEM.md).\n";
+             "the rule: A node follows Maelstrom's protocol (docs/test/YOUR_SYSTEM.md).\n";
     }
     if (violation.property == "message_storm") return violation.details;
     if (violation.property != "convergence") return StoreChecking::violation_notes(violation);
@@ -253,7 +286,7 @@ const System& maelstrom_system() {
     traits.has_client_latency = false;
     traits.bisect_caveat = {};
     traits.replay_caveat =
-        "note: A native program also needs the same libraries and environment variables, such as "
+        "note: A program also needs the same libraries and environment variables, such as "
         "RUST_BACKTRACE or PYTHONUNBUFFERED.\n";
     system.tuning.has_expensive_runs = true;
     system.tuning.shrinks_by_random_edits = false;

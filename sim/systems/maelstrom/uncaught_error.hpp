@@ -9,17 +9,18 @@
 
 namespace snowflk::sim {
 
-/// Returns the first two lines of the first such report in `error_output`, or no line.
+/// Returns the first lines of the first such report in `error_output`, or no line.
 inline std::vector<std::string> find_uncaught_error(std::string_view error_output) {
-  constexpr std::size_t kBytesMax = 300;
+  constexpr std::size_t kBytesMax = 1000;
   std::size_t first = error_output.size();
-  for (const std::string_view words :
-       {"panicked at", "panic: ", "fatal error: ", "Exception in thread",
-        "Task exception was never retrieved", "terminated with exception"}) {
+  for (const std::string_view words : {"panicked at", "panic: ", "fatal error: ",
+                                       "Exception in thread", "Task exception was never retrieved",
+                                       "terminated with exception", "ERROR: AddressSanitizer"}) {
     first = std::min(first, error_output.find(words));
   }
   std::vector<std::string> lines = printable_lines(error_output.substr(first, kBytesMax));
-  lines.resize(std::min<std::size_t>(lines.size(), 2));
+  const bool has_stack = !lines.empty() && lines[0].contains("Sanitizer");
+  lines.resize(std::min<std::size_t>(lines.size(), has_stack ? 6 : 2));
   return lines;
 }
 

@@ -142,14 +142,16 @@ Finding UserInstance::replay_recorded_calls(UserBinding& binding, const InMemory
   return std::nullopt;
 }
 
+Finding UserInstance::rebuild(UserBinding& binding, const InMemoryStep& step) {
+  return binding.replay_without_side_effects([&] { return replay_recorded_calls(binding, step); });
+}
+
 Finding UserInstance::call(UserBinding& binding, const InMemoryStep& step, PartialStep& partial,
                            UserCall& call, std::string& printed) {
   call.node = step.options.self;
   call.now = step.now;
   const bool needs_rebuild = call.kind != UserCall::Kind::start && (!server_ || server_->is_lost());
-  Finding finding = needs_rebuild ? binding.replay_without_side_effects(
-                                        [&] { return replay_recorded_calls(binding, step); })
-                                  : std::nullopt;
+  Finding finding = needs_rebuild ? rebuild(binding, step) : std::nullopt;
   if (!finding) finding = execute_call(binding, step, &partial, call, printed);
   call.effects_in_step = partial.calls();
   if (!user_code_->copyable) calls_.add(call);

@@ -49,6 +49,8 @@ class UserInstance {
   /// Inspects the user's object. REQUIRES: the last call succeeded.
   Finding inspect_server(const std::function<Finding(const AnyServer&)>& inspector);
   void destroy();
+  /// Creates the object again, by repeating its calls.
+  Finding rebuild(UserBinding& binding, const InMemoryStep& step);
 
   [[nodiscard]] const AnyServer* server() const { return server_.get(); }
   [[nodiscard]] UserHost& host() { return host_; }

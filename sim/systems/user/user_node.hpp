@@ -17,7 +17,7 @@ class UserNode : public InMemoryNode, protected UserBinding {
   /// A recovering node counts as down in the fault model.
   [[nodiscard]] virtual bool is_recovering() const { return false; }
   /// The longest timer that the node has set since it started.
-  [[nodiscard]] Duration longest_timer() const {
+  [[nodiscard]] virtual Duration longest_timer() const {
     return instance_ ? instance_->host().longest_timer() : Duration{0};
   }
   void before_step(World& world) override;
@@ -45,6 +45,8 @@ class UserNode : public InMemoryNode, protected UserBinding {
   /// Visits the state that the user's object has reported; its internals are opaque.
   virtual void walk_reported_state(state::Visitor& visitor) const = 0;
 
+  /// Creates the user's object of the last start again, by repeating its calls.
+  void rebuild(const InMemoryStep& step) { std::ignore = instance_->rebuild(*this, step); }
   // call() and inspect() do nothing once the user's code has failed.
   void call(const InMemoryStep& step, UserCall call);
   void inspect(const std::function<Finding(const AnyServer&)>& reader);

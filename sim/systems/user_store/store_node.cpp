@@ -6,7 +6,8 @@
 namespace snowflk::sim {
 
 std::unique_ptr<AnyServer> StoreNode::start_server(UserHost& host) {
-  return std::make_unique<StoreServer>(host, observed_state_, *code().store, time_scale_);
+  return std::make_unique<StoreServer>(host, observed_state_, *code().store, time_scale_,
+                                       other_stored_values());
 }
 
 void StoreNode::submit(AnyServer& server, UserHost& /*host*/, const UserCall& user_call) {
@@ -49,9 +50,13 @@ void StoreNode::after_step(World& world, const node::Effects& effects) {
   }
 }
 
-std::string StoreNode::describe_threads() const {
+AnyStoreNode* StoreNode::store_node() const {
   const auto* store_server = dynamic_cast<const StoreServer*>(server());
-  return store_server == nullptr ? "" : store_server->describe_threads();
+  return store_server == nullptr ? nullptr : &store_server->node();
+}
+
+std::string StoreNode::describe_threads() const {
+  return store_node() == nullptr ? "" : store_node()->describe_threads();
 }
 
 void StoreNode::add_to_digest(Digest& digest) const {

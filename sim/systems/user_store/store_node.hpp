@@ -46,6 +46,13 @@ class StoreNode : public UserNode {
   void on_request(const InMemoryStep& step, const node::ClientRequest& request) override;
   void walk_reported_state(state::Visitor& visitor) const override;
 
+  /// Null while it does not exist.
+  [[nodiscard]] AnyStoreNode* store_node() const;
+  /// Added to the durable values at each start.
+  [[nodiscard]] virtual std::map<std::string, std::string> other_stored_values() const {
+    return {};
+  }
+
   std::unique_ptr<AnyServer> start_server(UserHost& host) override;
   void submit(AnyServer& server, UserHost& host, const UserCall& user_call) override;
   Finding replay_without_side_effects(const std::function<Finding()>& replay_calls) override;

@@ -44,19 +44,27 @@ std::string_view expected_result_text(stores::Operation operation, const stores:
   return result == stores::Result{true} ? "" : "true";
 }
 
+std::map<std::string, std::string> merged(std::map<std::string, std::string> first,
+                                          std::map<std::string, std::string> second) {
+  first.merge(second);
+  return first;
+}
+
 }  // namespace
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
 StoreServer::StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store,
-                         Duration time_scale)
+                         Duration time_scale,
+                         std::map<std::string, std::string> other_stored_values)
     : host_(host),
       observed_state_(observed),
-      node_(store.start(*this, {.id = host.settings().id,
-                                .nodes = host.settings().nodes,
-                                .restarted = observed_state_.starts > 1,
-                                .stored = host.step().storage.values(),
-                                .time_scale = stores::Time{time_scale.value}})) {
+      node_(store.start(
+          *this, {.id = host.settings().id,
+                  .nodes = host.settings().nodes,
+                  .restarted = observed_state_.starts > 1,
+                  .stored = merged(std::move(other_stored_values), host.step().storage.values()),
+                  .time_scale = stores::Time{time_scale.value}})) {
   finish_callback();
 }
 

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 class StoreServer final : public AnyServer, private stores::Host {
  public:
   StoreServer(UserHost& host, StoreObservedState& observed, const AnyStore& store,
-              Duration time_scale);
+              Duration time_scale, std::map<std::string, std::string> other_stored_values);
 
   void on_request(u64 id, std::string_view command);
   void on_message(protocol::Host&, u32 from, std::string_view name,
@@ -23,7 +23,7 @@ class StoreServer final : public AnyServer, private stores::Host {
   [[nodiscard]] std::string_view printed() const override { return captured_output_; }
   [[nodiscard]] bool is_lost() const override { return node_->is_lost(); }
   [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
-  [[nodiscard]] std::string describe_threads() const { return node_->describe_threads(); }
+  [[nodiscard]] AnyStoreNode& node() const { return *node_; }
   // Unused: a store exposes no Raft log.
   void on_proposal(protocol::Host&, std::string_view) override {}
   [[nodiscard]] protocol::Status status() const override { return {}; }

@@ -72,6 +72,7 @@ class Node {
 
   Json execute(const Json& body) {
     std::unique_lock lock{data_mutex_};
+    if (mistake_ == "data_race") lock.unlock();
     const auto found = data_.find(body["key"]);
     if (body["type"] == "write") {
       data_[body["key"]] = body["value"];

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
-	"runtime"
 	"sync"
 	"time"
 )
@@ -21,8 +20,9 @@ type message struct {
 }
 
 var (
-	lock sync.Mutex
-	data = map[any]any{}
+	lock    sync.Mutex
+	data    = map[any]any{}
+	mistake = os.Getenv("MISTAKE")
 )
 
 func send(source, destination string, content body) {
@@ -49,6 +49,10 @@ func execute(request body) body {
 	case old != request["from"]:
 		return body{"type": "error", "code": 22}
 	default:
+		if mistake == "race" { // Check, then act.
+			lock.Unlock()
+			lock.Lock()
+		}
 		data[request["key"]] = request["to"]
 	}
 	return body{"type": fmt.Sprint(request["type"], "_ok")}
@@ -74,21 +78,14 @@ func checkClocks(name string) {
 	}
 }
 
-func misbehave(how string) {
-	switch how {
+func misbehave() {
+	switch mistake {
 	case "panic":
 		panic("last words")
-	case "file":
-		os.Create("written.log")
 	case "deadlock":
 		lock.Lock()
 	case "spin":
 		for {
-		}
-	case "yield":
-		for {
-			runtime.Gosched()
-			time.Now()
 		}
 	}
 }
@@ -103,7 +100,7 @@ func handle(request message) {
 	case request.Destination != "n1":
 		send(request.Source, "n1", request.Body)
 	default:
-		misbehave(os.Getenv("MISTAKE"))
+		misbehave()
 		time.Sleep(time.Duration(rand.Intn(3000)) * time.Microsecond)
 		reply(request, execute(request.Body))
 	}

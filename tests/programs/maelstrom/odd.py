@@ -37,22 +37,36 @@ def execute_durably(body):
     return answer
 
 
+def execute_with_file(body):
+    answer = register.execute(body)
+    with open("next", "w") as file:
+        json.dump(register.data, file)
+        file.flush()
+        os.fsync(file.fileno())
+    os.rename("next", "data")
+    if how == "file":
+        os.fsync(directory)
+    return answer
+
+
 def misbehave(message):
-    if how == "socket":
+    if how == "system":
         import socket
-        socket.socket()
-    elif how == "file":
-        open("written.log", "w")
-    elif how == "child":
-        os.fork()
+        import subprocess
+        socket.socket().close()
+        with open("written.log", "a") as log:
+            subprocess.run(["echo", "a child"], stdout=log, check=True)
+        signal.signal(signal.SIGALRM, lambda *_: print("alarm", file=sys.stderr))
+        signal.setitimer(signal.ITIMER_REAL, 0.1)
+    elif how == "udp":
+        import socket
+        socket.socket(type=socket.SOCK_DGRAM).sendto(b"x", ("127.0.0.1", 9))
     elif how == "spin":
-        while True:
+        for _ in range(10**15):
             pass
     elif how == "stuck":
         import threading
         threading.Event().wait()
-    elif how == "alarm":
-        signal.alarm(1)
     elif how == "abort":
         print("last words", file=sys.stderr, flush=True)
         os.abort()
@@ -94,8 +108,12 @@ def misbehave(message):
         register.send(message["dest"], "snowflk",
                       {"type": "agree", "name": "x", "value": time.time()})
     elif how == "changing":
-        register.send(message["dest"], "n2",
-                      {"type": "gossip", "pid": os.readlink("/proc/self")})
+        with open("changing.txt") as file:
+            register.send(message["dest"], "n2", {"type": "gossip", "text": file.read()})
+    elif how == "names":
+        register.send(message["dest"], "n0", {"type": "gossip"})
+    elif how == "joined":
+        sys.stdout.write(json.dumps({"src": "n1", "dest": "n1", "body": {"text": "x" * 200}}))
     elif how == "chatty":
         print("<b>got</b>", message["body"]["type"], file=sys.stderr)
         for name in "reply", "a <b> é", 7:
@@ -105,17 +123,25 @@ def misbehave(message):
 def execute_with_error(body):
     """Executes a write, but reports the error code of the argument."""
     answer = register.execute(body)
-    return {"type": "error", "code": int(how)} if body.get("value", 1) % 3 == 0 else answer
+    is_unlucky = body.get("value", 1) % 3 == 0 or how == "1000"
+    return {"type": "error", "code": int(how), "text": "bad luck"} if is_unlucky else answer
 
 
+directory = os.open(".", os.O_RDONLY)
+if os.path.exists("data"):
+    with open("data") as saved:
+        register.data.update(json.load(saved))
 inputs = lines()
 for received in map(json.loads, inputs):
     if received["body"]["type"] == "init":
         if "disk" in how:
             register.data.update(disk(received["dest"], type="read").get("value", {}))
-        if how != "silent":
+        if how == "no_newline":
+            print(json.dumps({"body": {"type": "init_ok"}}), end="", flush=True)
+        elif how != "silent":
             register.reply(received, type="init_ok")
     elif received["src"].startswith("c"):
         misbehave(received)
         register.handle(received, execute_durably if "disk" in how else
+                        execute_with_file if "file" in how else
                         execute_with_error if how.isdigit() else register.execute)

@@ -442,6 +442,7 @@ constexpr ValueName kValueNames[] = {
     {"--window", "FIRST..LAST", "sim replay"},
     {"--window", "DURATION"},
     {"--with", "PROGRAM"},
+    {"--node-count", "N"},
     {"--node-timeout", "DURATION"},
     {"--faults", "NAMES"},
     {"--no-faults", "NAMES"},

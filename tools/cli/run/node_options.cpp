@@ -48,8 +48,18 @@ ActionMiddleware add_node_options(CLI::App& command) {
                            "docs/test/YOUR_SYSTEM.md");
   auto* maelstrom = add_program("--maelstrom",
                                 "Test the unmodified Maelstrom lin-kv node that this shell command "
-                                "or .wasm file runs; see docs/test/YOUR_SYSTEM.md");
+                                "runs; see docs/test/YOUR_SYSTEM.md");
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->flag = "--maelstrom"; });
+  const auto set_cluster_size = [&command](const std::string& count) {
+    CLI::Option* const nodes = command.get_option_no_throw("--nodes");
+    if (nodes != nullptr && nodes->count() == 0) nodes->add_result(count)->run_callback();
+  };
+  command
+      .add_option("--node-count", arguments->node_count,
+                  "For --maelstrom: use this many nodes, and name them from n0 as Maelstrom does")
+      ->check(CLI::Range(1U, sim::kNodesMax))
+      ->each(set_cluster_size)
+      ->needs(maelstrom);
   auto* server =
       add_program("--server",
                   "Test the unmodified server that this shell command runs, with "

@@ -43,6 +43,12 @@ struct Hardware {
     const Instant reading{deadline.reading.value - offset(deadline.is_wall).value};
     return conditions.clock.when(reading, timeline.now);
   }
+  /// When a timer that is due at `time` fires.
+  VirtualTime with_slack(VirtualTime time) {
+    const Duration slack = std::min(timer_slack, (time - timeline.now) / 2);
+    if (slack <= Duration{} || time == sim::kEndOfTime) return time;
+    return time + nanoseconds(static_cast<i64>(scheduling.below(static_cast<u64>(slack.value))));
+  }
   /// The monotonic clock counts from the start of the machine.
   void restart_monotonic_clock() {
     monotonic_offset = Instant{seconds(100).value} - conditions.clock.monotonic(timeline.now);
@@ -79,6 +85,7 @@ struct Hardware {
   sim::server::MachineConditions conditions;
   WaitQueue condition_waiters;  // notified when the clock is set or a disk stall ends
   Duration monotonic_offset;
+  Duration timer_slack;
   bool has_power = false;
   std::set<std::string> refused_features;
 };

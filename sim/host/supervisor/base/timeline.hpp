@@ -14,29 +14,44 @@ namespace snowflk::supervisor {
 using sim::VirtualTime;
 using sim::server::Report;
 
+struct EventHandle {
+  u64 number = 0;  // 0: none
+  std::size_t slot = 0;
+};
+
 class Timeline {
  public:
   /// Simultaneous events run in the order in which they were added.
-  void at(VirtualTime time, std::function<void()> action) {
+  EventHandle at(VirtualTime time, std::function<void()> action) {
     if (free_slots_.empty()) {
-      free_slots_.push_back(actions_.size());
-      actions_.emplace_back();
+      free_slots_.push_back(slots_.size());
+      slots_.emplace_back();
     }
-    actions_[free_slots_.back()] = std::move(action);
-    queue_.push_back({time, events_added_++, free_slots_.back()});
+    const EventHandle event{++events_added_, free_slots_.back()};
     free_slots_.pop_back();
+    slots_[event.slot] = {event.number, std::move(action)};
+    queue_.push_back({time, event.number, event.slot});
     std::ranges::push_heap(queue_, std::greater{});
+    return event;
   }
   void after(Duration delay, std::function<void()> action) { at(now + delay, std::move(action)); }
+  /// Does nothing if the event has run.
+  void cancel(EventHandle event) {
+    if (event.number != 0 && slots_[event.slot].number == event.number) slots_[event.slot] = {};
+  }
 
-  /// Returns false if no event is due before `end`.
+  /// The time of the next event, or kEndOfTime.
+  VirtualTime next_time() {
+    while (!queue_.empty() && slots_[queue_.front().slot].number == 0) take_next();
+    return queue_.empty() ? sim::kEndOfTime : queue_.front().time;
+  }
+
+  /// Returns false if no event is due before `end`. An overdue event runs now.
   bool run_next_event(VirtualTime end) {
-    if (queue_.empty() || queue_.front().time >= end) return false;
-    std::ranges::pop_heap(queue_, std::greater{});
-    now = queue_.back().time;
-    free_slots_.push_back(queue_.back().slot);
-    queue_.pop_back();
-    std::exchange(actions_[free_slots_.back()], {})();
+    const VirtualTime time = next_time();
+    if (time >= end) return false;
+    now = std::max(now, time);
+    take_next().action();
     return true;
   }
 
@@ -49,13 +64,25 @@ class Timeline {
   struct Event {
     VirtualTime time;
     u64 number = 0;
-    std::size_t slot = 0;  // in actions_
+    std::size_t slot = 0;  // in slots_
     auto operator<=>(const Event&) const = default;
   };
 
-  // Each context switch empties the TLB, so the queue is kept on few pages.
+  struct Slot {
+    u64 number = 0;  // 0 if it is free or its event is cancelled
+    std::function<void()> action;
+  };
+
+  Slot take_next() {
+    std::ranges::pop_heap(queue_, std::greater{});
+    free_slots_.push_back(queue_.back().slot);
+    queue_.pop_back();
+    return std::exchange(slots_[free_slots_.back()], {});
+  }
+
+  // Each context switch may empty the TLB, so the queue is kept on few pages.
   std::vector<Event> queue_;
-  std::vector<std::function<void()>> actions_;
+  std::vector<Slot> slots_;
   std::vector<std::size_t> free_slots_;
   u64 events_added_ = 0;
 };

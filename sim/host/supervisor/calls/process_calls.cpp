@@ -34,7 +34,11 @@ Result sys_clone(Thread& thread, u64 flags, Address stack, Address parent_word, 
   if (sharing != kThreadFlags && (sharing & ~u64{CLONE_VM | CLONE_VFORK}) != 0) {
     throw Limit{fmt::format("clone() with the flags {:#x} is not simulated", flags)};
   }
-  Tracee tracee = thread.tracee.clone(flags, stack, tls);
+  std::vector<Tracee>& spares = thread.process->spare_threads;
+  const bool uses_spare = sharing == kThreadFlags && !spares.empty();
+  Tracee tracee = uses_spare ? thread.tracee.clone_into(spares.back(), flags, stack, tls)
+                             : thread.tracee.clone(flags, stack, tls);
+  if (uses_spare) spares.pop_back();
   Process* process = thread.process;
   if (sharing != kThreadFlags) {
     process = &add_process(thread.machine(), *thread.process);

@@ -94,6 +94,11 @@ Result sys_rt_sigaction(Thread& thread, int signal, Address action) {
   return kRunInKernel;
 }
 
+Result sys_sigaltstack(Thread& thread) {
+  thread.has_set_signal_stack = true;
+  return kRunInKernel;
+}
+
 Result sys_pause(Thread& thread) { return wait_until(thread, {}, -EINTR); }
 
 Result sys_rt_sigsuspend(Thread& thread, Address mask, u64 size) {
@@ -170,6 +175,7 @@ std::span<const CallSpec> signal_calls() {
       handled_by<sys_rt_sigsuspend>(SYS_rt_sigsuspend, "sigsuspend"),
       handled_by<sys_rt_sigtimedwait>(SYS_rt_sigtimedwait, "sigwait"),
       handled_by<sys_rt_sigaction>(SYS_rt_sigaction, "sigaction"),
+      handled_by<sys_sigaltstack>(SYS_sigaltstack, "sigaltstack"),
       handled_by<sys_signalfd4>(SYS_signalfd4, "signalfd")};
   return kCalls;
 }

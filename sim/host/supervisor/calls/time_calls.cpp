@@ -104,7 +104,8 @@ Result sys_nanosleep(Thread& thread, Address time, Address remaining) {
   return sys_clock_nanosleep(thread, CLOCK_MONOTONIC, 0, time, remaining);
 }
 
-Result sys_sched_yield(Thread& thread) {
+Result sys_sched_yield(Thread& thread, u64 marker) {
+  if (marker == kLockMarker) return 0;
   note_idle_call(thread);
   thread.machine().current = nullptr;
   return 0;

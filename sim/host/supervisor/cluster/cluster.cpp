@@ -18,15 +18,6 @@ using sim::server::kClientMachine;
 /// How long a server has to exit after SIGTERM.
 constexpr Duration kStopTimeout = seconds(10);
 
-std::array<rlimit, RLIM_NLIMITS> default_limits() {
-  std::array<rlimit, RLIM_NLIMITS> limits{};
-  limits.fill({RLIM_INFINITY, RLIM_INFINITY});
-  limits[RLIMIT_STACK].rlim_cur = 8 << 20;
-  limits[RLIMIT_CORE].rlim_cur = 0;
-  limits[RLIMIT_NOFILE] = {16'384, 16'384};
-  return limits;
-}
-
 /// Such a write is the only data that a killed process loses, apart from its own memory.
 void report_interrupted_writes(Machine& machine) {
   for (const auto& [id, process] : machine.processes) {
@@ -143,7 +134,6 @@ void Cluster::start(Machine& machine, const Command& command) {
   try {
     FileSystem& files = machine.files;
     ProcessAttributes attributes;
-    attributes.limits = default_limits();
     attributes.directory =
         files.resolve(files.root(), is_client ? image_.start_directory : kDataDirectory).existing();
     const auto input = std::make_shared<Pipe>();
@@ -152,10 +142,8 @@ void Cluster::start(Machine& machine, const Command& command) {
     attributes.descriptors = {{std::make_shared<PipeEnd>(input, O_RDONLY)},
                               {std::make_shared<Output>(hardware, Report::Kind::output)},
                               {std::make_shared<Output>(hardware, Report::Kind::error_output)}};
-    Process& process = add_process(machine, attributes);
-    machine.first_process = process.id;
-    process.group = process.session = process.id - 1;
-    execute_program(process, "/bin/sh", {"sh", "-c", command.text}, command.words, {});
+    execute_program(add_first_process(machine, attributes), "/bin/sh", {"sh", "-c", command.text},
+                    command.words, {});
   } catch (const CallError& error) {
     throw Limit{"/bin/sh cannot start: " + std::generic_category().message(error.code)};
   }

@@ -8,16 +8,22 @@
 #include <fmt/ranges.h>
 
 #include "sim/host/supervisor/calls/dispatch.hpp"
+#include "sim/host/supervisor/processes/futexes.hpp"
 #include "sim/host/supervisor/processes/system_files.hpp"
+#include "sim/host/supervisor/tracing/symbols.hpp"
 
 namespace snowflk::supervisor {
 namespace {
 
 namespace fs = std::filesystem;
 
-std::string describe_wait(const Thread& thread) {
+std::string describe_wait(Thread& thread) {
   constexpr std::size_t kFilesShown = 6;
-  if (thread.is_spinning) return std::string{sim::server::kSpinningThreadText};
+  if (thread.is_spinning) {
+    const std::vector<std::string> stack = guess_stack(thread.tracee);
+    return fmt::format("{}{}{}", sim::server::kSpinningThreadText, stack.empty() ? "" : ", in ",
+                       fmt::join(stack, ", called by "));
+  }
   if (thread.process->is_stopped) return "is stopped by SIGSTOP";
   if (!thread.is_blocked || thread.call.attempts == 0) return "runs";
   std::vector<std::string> objects;
@@ -25,7 +31,11 @@ std::string describe_wait(const Thread& thread) {
     if (objects.size() < kFilesShown) objects.push_back(file->describe());
   }
   if (objects.empty() && thread.call.file) objects.push_back(thread.call.file->describe());
-  if (thread.call.futex) objects.emplace_back("a lock or a condition");
+  if (const Thread* const owner = owner_of_wanted_mutex(thread)) {
+    objects.push_back(fmt::format("a mutex that thread {} holds", owner->id));
+  } else if (thread.call.futex) {
+    objects.emplace_back("a lock or a condition");
+  }
   std::string text = fmt::format("waits in {}()", current_call_name(thread));
   if (!objects.empty()) text += fmt::format(" for {}", fmt::join(objects, ", "));
   if (!thread.call.deadline || thread.call.deadline->reading == kNever) return text;
@@ -51,7 +61,7 @@ std::string core_notes(const Process& process, const std::vector<Mapping>& mappi
   std::string notes;
   for (const ThreadPtr& thread : process.threads) {
     if (thread->has_exited) continue;
-    thread->tracee.stop_for_inspection();
+    thread->tracee.undo_call();
     elf_prstatus status{};
     status.pr_pid = thread->id;
     bytes_of(thread->tracee.registers())

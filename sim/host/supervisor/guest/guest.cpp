@@ -1,4 +1,4 @@
-// The only code that the supervisor adds to a process. It replaces the kernel's vDSO, which glibc,
+// The code that the supervisor adds to every process. It replaces the kernel's vDSO, which glibc,
 // musl and Go find through the auxiliary vector, and glibc also preloads it. It must work without
 // relocations and without the C library.
 #include <sys/syscall.h>

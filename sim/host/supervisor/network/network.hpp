@@ -33,11 +33,13 @@ class Network {
 
   explicit Network(Timeline& timeline) : timeline_(timeline) {}
 
-  /// Machines attach in the order of their ids.
   void attach(Hardware& hardware, Receiver receiver) {
-    ports_.push_back({&hardware, std::move(receiver)});
+    ports_.resize(std::max<std::size_t>(ports_.size(), hardware.id + 1));
+    ports_[hardware.id] = {&hardware, std::move(receiver)};
   }
-  [[nodiscard]] std::size_t size() const { return ports_.size(); }
+  [[nodiscard]] bool has(u32 machine) const {
+    return machine < ports_.size() && ports_[machine].hardware != nullptr;
+  }
 
   /// The segment arrives no earlier than `last_arrival`, which is then updated.
   void send(Segment segment, VirtualTime& last_arrival) {
@@ -75,7 +77,7 @@ class Network {
 
  private:
   struct Port {
-    Hardware* hardware;
+    Hardware* hardware = nullptr;
     Receiver receive;
   };
 

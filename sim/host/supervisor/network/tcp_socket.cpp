@@ -90,7 +90,7 @@ ConnectionPtr TcpStack::connect(Endpoint source, Endpoint destination,
   if (destination.ip == INADDR_ANY) destination.ip = INADDR_LOOPBACK;
   const auto machine =
       is_private_address(destination.ip) ? hardware_.id : machine_with(destination.ip);
-  if (!machine || *machine >= network_.size()) return nullptr;
+  if (!machine || !network_.has(*machine)) return nullptr;
   connections_begun_ += 1;
   return add_connection({.kind = Segment::Kind::syn,
                          .sender = hardware_.id,

@@ -49,6 +49,18 @@ inline std::vector<ThreadPtr> take_futex_waiters(Machine& machine, FutexKey key,
   return taken;
 }
 
+/// Null unless the thread waits for a mutex of glibc, which records its owner.
+inline const Thread* owner_of_wanted_mutex(const Thread& thread) {
+  constexpr int kContended = 2;
+  const auto& arguments = thread.tracee.call().args;
+  if (!thread.call.futex || static_cast<int>(arguments[2]) != kContended) return nullptr;
+  const auto [state, count, owner, users] =
+      value_from<std::array<int, 4>>(thread.tracee.try_read(arguments[0], 4 * sizeof(int)));
+  const auto found = std::ranges::find(thread.process->threads, owner, &Thread::id);
+  const bool is_mutex = state == kContended && count >= 0 && users > 0 && users < 1000;
+  return is_mutex && found != thread.process->threads.end() ? found->get() : nullptr;
+}
+
 inline Result wake_futex(Machine& machine, FutexKey key, int count = INT_MAX,
                          u32 bits = UINT32_MAX) {
   const std::vector<ThreadPtr> woken = take_futex_waiters(machine, key, count, bits);

@@ -16,8 +16,18 @@
 namespace snowflk::supervisor {
 namespace {
 
+std::array<rlimit, RLIM_NLIMITS> default_limits() {
+  std::array<rlimit, RLIM_NLIMITS> limits{};
+  limits.fill({RLIM_INFINITY, RLIM_INFINITY});
+  limits[RLIMIT_STACK].rlim_cur = 8 << 20;
+  limits[RLIMIT_CORE].rlim_cur = 0;
+  limits[RLIMIT_NOFILE] = {16'384, 16'384};
+  return limits;
+}
+
 void retire(Thread& thread) {
   thread.has_exited = true;
+  thread.machine().hardware.timeline.cancel(thread.wake_up);
   leave_futex(thread);
   thread.call = {};
   std::erase(thread.machine().runnable, thread.shared_from_this());
@@ -45,6 +55,7 @@ void abandon_mutexes(Thread& thread) {
 void kill_threads(Process& process) {
   if (process.threads.empty()) return;
   process.threads[0]->tracee.kill();
+  for (const Tracee& spare : std::exchange(process.spare_threads, {})) spare.reap();
   for (const ThreadPtr& thread : process.threads | std::views::reverse) {
     thread->tracee.reap();
     retire(*thread);
@@ -132,6 +143,14 @@ Process& add_process(Machine& machine, const ProcessAttributes& attributes) {
   return *(machine.processes[process->id] = process);
 }
 
+Process& add_first_process(Machine& machine, const ProcessAttributes& attributes) {
+  Process& process = add_process(machine, attributes);
+  machine.first_process = process.id;
+  process.group = process.session = process.id - 1;
+  process.limits = default_limits();
+  return process;
+}
+
 Thread& add_thread(Process& process, Tracee tracee) {
   const int id = process.threads.empty() ? process.id : ++process.machine->last_id;
   Thread& thread =
@@ -187,7 +206,11 @@ void end_thread(Thread& thread, int exit_code) {
   abandon_mutexes(thread);
   retire(thread);
   if (thread.id == process.id) return;  // The real kernel would not let it be reaped.
-  thread.tracee.exit();
+  if (thread.has_set_signal_stack) {
+    thread.tracee.exit();
+  } else {
+    process.spare_threads.push_back(thread.tracee);
+  }
   std::erase(process.threads, thread.shared_from_this());
 }
 

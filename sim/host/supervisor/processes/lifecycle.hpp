@@ -10,6 +10,8 @@ namespace snowflk::supervisor {
 
 /// Adds a process without threads.
 Process& add_process(Machine& machine, const ProcessAttributes& attributes);
+/// The same for the process that the supervisor starts, which gets a session and default limits.
+Process& add_first_process(Machine& machine, const ProcessAttributes& attributes);
 /// Adds a runnable thread. The first one gets the id of its process.
 Thread& add_thread(Process& process, Tracee tracee);
 

@@ -21,6 +21,7 @@
 
 namespace snowflk::supervisor {
 
+class Interleaver;
 struct Machine;
 struct Process;
 struct Thread;
@@ -89,8 +90,9 @@ struct Process : ProcessAttributes, std::enable_shared_from_this<Process> {
   Machine* machine = nullptr;
   int id = 0;
   std::weak_ptr<Process> parent;
-  std::vector<ThreadPtr> threads;  // The first stays until the process ends.
-  std::optional<int> wait_status;  // set once it has ended
+  std::vector<ThreadPtr> threads;     // The first stays until the process ends.
+  std::vector<Tracee> spare_threads;  // real ones whose simulated threads have exited
+  std::optional<int> wait_status;     // set once it has ended
   bool borrows_memory = false;
   bool is_stopped = false;  // by SIGSTOP
   int parent_death_signal = 0;
@@ -116,6 +118,7 @@ struct CallState {
   std::vector<FilePtr> polled_files;
   std::optional<FutexKey> futex;  // cleared by a wake-up
   u32 futex_bits = 0;
+  bool is_short_wait = false;  // Its timeout is at most a millisecond.
 };
 
 struct Thread final : Waiter, std::enable_shared_from_this<Thread> {
@@ -161,7 +164,10 @@ struct Thread final : Waiter, std::enable_shared_from_this<Thread> {
   bool has_exited = false;
   bool is_blocked = false;
   bool is_spinning = false;
-  u64 block_count = 0;
+  bool has_set_signal_stack = false;
+  EventHandle wake_up;
+  VirtualTime held_until;  // It does not run before that time.
+  Duration back_off;       // the length of its last pause, while it polls
   CallState call;
   u32 idle_calls = 0;    // calls in a row that found nothing to do
   u32 short_sleeps = 0;  // in a row
@@ -199,6 +205,8 @@ struct Machine {
   std::function<Result(Thread&)> handle_call;
   std::vector<ThreadPtr> runnable;
   ThreadPtr current;
+  Interleaver* interleaver = nullptr;  // Without one, threads switch only at system calls.
+  Duration back_off_max = milliseconds(1);
   bool is_step_scheduled = false;
   VirtualTime calls_paid_until;  // when its calls so far would have ended at the sustained rate
   Instant last_clock_reading = kDistantPast;

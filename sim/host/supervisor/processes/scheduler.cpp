@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/host/supervisor/processes/futexes.hpp"
+#include "sim/host/supervisor/processes/interleaver.hpp"
 #include "sim/host/supervisor/processes/lifecycle.hpp"
 #include "sim/host/supervisor/processes/signals.hpp"
 
@@ -13,15 +14,11 @@ constexpr Duration kCallTime = microseconds(1);
 constexpr i64 kClockReadsPerCall = 1000;
 constexpr Ratio kPreemptionShare{1, 16};
 constexpr u32 kIdleCallsAtFullSpeed = 32;
-constexpr u32 kBackOffDoublingsMax = 10;  // about a millisecond
 
 void wake_at(Thread& thread, VirtualTime time) {
-  thread.machine().hardware.timeline.at(
-      time, [weak = thread.weak_from_this(), count = thread.block_count] {
-        if (const ThreadPtr waiter = weak.lock(); waiter && waiter->block_count == count) {
-          waiter->on_change(0);
-        }
-      });
+  Timeline& timeline = thread.machine().hardware.timeline;
+  timeline.cancel(thread.wake_up);
+  thread.wake_up = timeline.at(time, [&thread] { thread.on_change(0); });
 }
 
 void block(Thread& thread) {
@@ -44,6 +41,10 @@ std::optional<Trap> handle_signal(Thread& thread, std::optional<i64>& interrupte
   std::optional<siginfo_t> signal = tracee.signal();
   const int number = signal->si_signo;
   if (signal->si_code > 0) {  // a fault of the thread itself
+    const Interleaver* const interleaver = thread.machine().interleaver;
+    if (number == SIGTRAP && interleaver != nullptr && interleaver->removes_breakpoint(thread)) {
+      return Trap::breakpoint;
+    }
     SharedPage& page = thread.machine().tracer.page();
     const auto time = static_cast<u64>(page.monotonic += kClockReadNanoseconds);
     if (const auto next = cpu::after_counter_read(tracee.registers(), tracee.next_code(), time)) {
@@ -68,6 +69,17 @@ std::optional<Trap> handle_signal(Thread& thread, std::optional<i64>& interrupte
   return std::nullopt;
 }
 
+/// Holds a thread that keeps polling, for ever longer.
+void back_off(Thread& thread) {
+  constexpr u32 kCallsBetweenLongPauses = 4;
+  if (thread.idle_calls <= kIdleCallsAtFullSpeed) return;
+  const Machine& machine = thread.machine();
+  thread.back_off = std::clamp(thread.back_off * 2, kCallTime * 2, machine.back_off_max);
+  thread.held_until = machine.hardware.timeline.now + thread.back_off;
+  thread.idle_calls = kIdleCallsAtFullSpeed;
+  if (thread.back_off > milliseconds(1)) thread.idle_calls -= kCallsBetweenLongPauses;
+}
+
 /// Ends the thread's call, and runs it until its next one. Returns how long that takes.
 Duration run_to_next_call(Thread& thread, Result result) {
   Machine& machine = thread.machine();
@@ -76,6 +88,7 @@ Duration run_to_next_call(Thread& thread, Result result) {
   page.monotonic = start.value;
   page.wall_offset = (machine.hardware.offset(true) - machine.hardware.offset(false)).value;
   page.clock_reads_left = kClockReadsPerCall;
+  page.thread_id = thread.id;
   std::optional<i64> interrupted_call;
   if (result == kRestartable) {
     interrupted_call = thread.tracee.call().number;
@@ -83,6 +96,7 @@ Duration run_to_next_call(Thread& thread, Result result) {
   }
   const std::optional<SignalSet> mask = std::exchange(thread.call, {}).signal_mask;
   raise_pending_signals(thread);
+  if (machine.interleaver != nullptr) machine.interleaver->before_run(thread);
   std::optional<Trap> trap = mask && result == -EINTR
                                  ? thread.tracee.resume_with_mask(result, *mask)
                                  : thread.tracee.resume(result);
@@ -97,39 +111,29 @@ Duration run_to_next_call(Thread& thread, Result result) {
   if (!trap) return spent;
   thread.is_spinning = trap == Trap::spin;
   if (thread.is_spinning) {
-    thread.idle_calls = std::max(thread.idle_calls, kIdleCallsAtFullSpeed + 4) + 1;
+    thread.idle_calls = kIdleCallsAtFullSpeed + 1;
+    thread.back_off = std::max(thread.back_off, kCallTime * 16);
   }
   if (page.clock_reads_left == 0) thread.idle_calls += kIdleCallsAtFullSpeed / 4;
+  if (machine.interleaver != nullptr) machine.interleaver->after_run(thread, *trap);
+  back_off(thread);
   thread.cpu_time = thread.cpu_time + spent;
   thread.process->cpu_time = thread.process->cpu_time + spent;
   return spent;
 }
 
-/// Returns true if the thread polls, and has been put to sleep before its next call.
-bool backs_off(Thread& thread) {
-  const VirtualTime now = thread.machine().hardware.timeline.now;
-  if (thread.idle_calls <= kIdleCallsAtFullSpeed || thread.call.attempts != 0) return false;
-  if (thread.call.busy_until == VirtualTime{}) {
-    const u32 doublings = std::min(thread.idle_calls - kIdleCallsAtFullSpeed, kBackOffDoublingsMax);
-    thread.call.busy_until = now + kCallTime * (i64{1} << doublings);
-  }
-  if (now >= thread.call.busy_until) return false;
-  thread.block_count += 1;
-  wake_at(thread, thread.call.busy_until);
-  return true;
-}
-
 Duration step(Thread& thread) {
-  if (thread.process->is_stopped || backs_off(thread)) {
+  Machine& machine = thread.machine();
+  const bool is_held = machine.hardware.timeline.now < thread.held_until;
+  if (is_held) wake_at(thread, thread.held_until);
+  if (is_held || thread.process->is_stopped) {
     block(thread);
     return {};
   }
-  Machine& machine = thread.machine();
   Result result = 0;
   if (thread.tracee.is_in_call()) {
     const i64 number = thread.tracee.call().number;
     const u32 idle_calls = thread.idle_calls;
-    thread.block_count += 1;
     result = machine.handle_call(thread);
     if (thread.has_exited) return kCallTime;
     if (result == kBlocked) {
@@ -141,7 +145,10 @@ Duration step(Thread& thread) {
     // A loop that polls may make other calls too, but none that waits or transfers data.
     const bool has_progressed = thread.idle_calls == idle_calls && number != SYS_clock_gettime &&
                                 (thread.call.attempts != 0 || result > 0);
-    if (has_progressed) thread.idle_calls = 0;
+    if (has_progressed) {
+      thread.idle_calls = 0;
+      thread.back_off = {};
+    }
     Timeline& timeline = machine.hardware.timeline;
     timeline.digest.add(static_cast<u64>(timeline.now.value));
     timeline.digest.add(u64{machine.hardware.id} << 48 | static_cast<u64>(thread.id) << 16 |
@@ -177,12 +184,15 @@ void run_step(Machine& machine) {
   } else if (!can_continue || prng.chance(kPreemptionShare)) {
     machine.current = machine.runnable[prng.below(machine.runnable.size())];
   }
+  if (machine.interleaver != nullptr) machine.interleaver->revise_choice(machine);
   const ThreadPtr thread = machine.current;
   const ProcessPtr process = thread->process->shared_from_this();
   try {
     const Duration spent = throttled(machine, step(*thread));
     machine.hardware.timeline.after(spent, [&machine] { run_step(machine); });
   } catch (const Limit& limit) {
+    thread->is_spinning = dynamic_cast<const Hang*>(&limit) != nullptr;
+    machine.is_step_scheduled = false;
     machine.hardware.report(Report::Kind::limit, thread->name + ": " + limit.what());
   }
 }
@@ -191,6 +201,7 @@ void run_step(Machine& machine) {
 
 bool Thread::on_change(u32 /*events*/) {
   if (has_exited || !std::exchange(is_blocked, false)) return false;
+  machine().hardware.timeline.cancel(wake_up);
   machine().runnable.push_back(shared_from_this());
   schedule_step(machine());
   return false;
@@ -199,6 +210,17 @@ bool Thread::on_change(u32 /*events*/) {
 void schedule_step(Machine& machine) {
   if (machine.runnable.empty() || std::exchange(machine.is_step_scheduled, true)) return;
   machine.hardware.timeline.after(kCallTime, [&machine] { run_step(machine); });
+}
+
+void wake_polling_threads(Machine& machine) {
+  for (const auto& [id, process] : machine.processes) {
+    for (const ThreadPtr& thread : process->threads) {
+      if (thread->back_off == Duration{} || thread->is_spinning) continue;
+      thread->idle_calls = kIdleCallsAtFullSpeed / 2;
+      if (std::exchange(thread->held_until, {}) > machine.hardware.timeline.now)
+        thread->on_change(0);
+    }
+  }
 }
 
 Deadline deadline_after(Thread& thread, std::optional<Duration> timeout) {
@@ -210,16 +232,20 @@ Deadline deadline_after(Thread& thread, std::optional<Duration> timeout) {
 }
 
 Result wait_until(Thread& thread, Deadline deadline, Result if_interrupted) {
-  const Hardware& hardware = thread.machine().hardware;
+  Hardware& hardware = thread.machine().hardware;
   thread.call.deadline = deadline;
   const VirtualTime end = hardware.when(deadline);
   if (end <= hardware.timeline.now) {
     if (thread.call.attempts == 0) note_idle_call(thread);
+    if (thread.call.is_short_wait) thread.idle_calls += kIdleCallsAtFullSpeed / 4;
     return -ETIMEDOUT;
+  }
+  if (thread.call.attempts == 0) {
+    thread.call.is_short_wait = end - hardware.timeline.now <= milliseconds(1);
   }
   if (is_interrupted(thread)) return if_interrupted;
   if (thread.call.signal_mask) thread.process->signal_waiters.add(thread.shared_from_this());
-  if (end != sim::kEndOfTime) wake_at(thread, end);
+  if (end != sim::kEndOfTime) wake_at(thread, hardware.with_slack(end));
   return kBlocked;
 }
 

@@ -31,6 +31,9 @@ bool has_spent(Thread& thread, u32 phase, const std::function<Duration()>& span)
 /// Call when the thread has found nothing to do. One that keeps polling is slowed down.
 inline void note_idle_call(Thread& thread) { thread.idle_calls += 1; }
 
+/// Ends those pauses, so that the threads notice new input.
+void wake_polling_threads(Machine& machine);
+
 /// The clock of the current thread, which never runs backwards.
 Instant read_clock(Machine& machine, bool is_wall);
 

@@ -2,6 +2,7 @@
 
 #include <sys/sysmacros.h>
 
+#include <cstdlib>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -191,8 +192,8 @@ void install_devices(Machine& machine) {
   const auto install_device = [&](const char* path, u32 minor, const Device::Source& source) {
     Inode& inode = *files.install(path, FileSystem::make_generated(S_IFCHR | 0666));
     inode.device = makedev(1, minor);
-    inode.open_device = [source, device = inode.device](int flags) {
-      const auto file = std::make_shared<Device>(source, flags);
+    inode.open_device = [path, source, device = inode.device](int flags) {
+      const auto file = std::make_shared<Device>(path, source, flags);
       file->device = device;
       return file;
     };
@@ -229,12 +230,24 @@ void install_settings(Machine& machine, const SystemImage& image) {
                                       kUserId, image.home)));
   files.install("/etc/group", text_file(fmt::format("root:x:0:\nsnowflk:x:{}:\n", kUserId)));
   files.install("/etc/machine-id", text_file(fmt::format("{:032x}\n", machine.hardware.id + 1)));
-  files.install("/etc/ld.so.preload", text_file("/snowflk/guest.so\n"));
-  files.install("/snowflk/guest.so",
-                generated_file([library = image.guest_library] { return std::string{library}; }));
+  std::string libraries;
+  for (const auto& [path, bytes] : {std::pair{"/snowflk/guest.so", image.guest_library},
+                                    std::pair{"/snowflk/locks.so", image.lock_library}}) {
+    if (bytes.empty()) continue;
+    files.install(path, generated_file([library = bytes] { return std::string{library}; }));
+    libraries.append(path).push_back('\n');
+  }
+  files.install("/etc/ld.so.preload", text_file(libraries));
 }
 
 }  // namespace
+
+SystemImage system_image(u32 nodes) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the process has one thread.
+  const char* const home = std::getenv("HOME");
+  return {nodes, std::filesystem::current_path(), home == nullptr ? "/" : home,
+          host::guest_library()};
+}
 
 void install_system_files(Machine& machine, const SystemImage& image) {
   FileSystem& files = machine.files;

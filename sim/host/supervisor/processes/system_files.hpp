@@ -7,6 +7,14 @@
 
 #include "sim/host/supervisor/processes/machine.hpp"
 
+namespace snowflk::host {
+
+// The build embeds these.
+std::string_view guest_library();
+std::string_view lock_library();
+
+}  // namespace snowflk::host
+
 namespace snowflk::supervisor {
 
 struct SystemImage {
@@ -14,8 +22,11 @@ struct SystemImage {
   std::string start_directory;  // the real directory in which the user has started snowflk
   std::string home;
   std::string_view guest_library;
+  std::string_view lock_library{};  // for a machine with an Interleaver
 };
 
+/// For programs that start in the current directory. It has no lock library.
+SystemImage system_image(u32 nodes);
 void install_system_files(Machine& machine, const SystemImage& image);
 
 /// The mappings that a program may know about, with the names that it knows.

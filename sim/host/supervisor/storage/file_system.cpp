@@ -60,7 +60,6 @@ FileSystem::FileSystem(Hardware& hardware, bool is_strict)
     : hardware_(hardware), root_(view_of_outside_file("/")), journal_(is_strict) {
   root_->number = ++last_inode_number_;
   root_->mount = Mount::disk;
-  if (!is_strict) write_back_periodically();
 }
 
 // ---- Names ----------------------------------------------------------------------------------
@@ -206,6 +205,7 @@ void FileSystem::change_names(std::string text, std::vector<NameChange> changes)
     touch(*change.directory);
   }
   journal_.add_names(std::move(text), std::move(changes));
+  if (!journal_.is_strict() && !std::exchange(has_named_files_, true)) write_back_periodically();
 }
 
 void FileSystem::link(const Location& location, const InodePtr& inode) {

@@ -66,7 +66,11 @@ class FileSystem {
 
   // ---- Durability ----------------------------------------------------------------------------
 
-  void sync(const InodePtr& inode) { journal_.sync(inode); }
+  void sync(const InodePtr& inode) {
+    has_synced_ = true;
+    journal_.sync(inode);
+  }
+  [[nodiscard]] bool has_synced() const { return has_synced_; }
   void sync_all();
   /// Reports what is lost. REQUIRES: the machine has no processes.
   void cut_power(sim::Unsynced unsynced);
@@ -85,6 +89,8 @@ class FileSystem {
   InodePtr root_;
   Journal journal_;
   std::vector<std::weak_ptr<Inode>> inodes_;  // the private ones
+  bool has_named_files_ = false;
+  bool has_synced_ = false;
   u64 last_inode_number_ = 0;
   u64 bytes_until_size_check_ = 0;
 };

@@ -13,7 +13,8 @@ namespace snowflk::supervisor {
 class Device final : public File {
  public:
   using Source = std::function<std::string(std::size_t size)>;
-  Device(Source source, int open_flags) : File(S_IFCHR, open_flags), source_(std::move(source)) {
+  Device(const char* path, Source source, int open_flags)
+      : File(S_IFCHR, open_flags), path_(path), source_(std::move(source)) {
     is_pollable = false;
   }
 
@@ -22,9 +23,10 @@ class Device final : public File {
     return std::ssize(into.bytes);
   }
   Result write(const Transfer& from) override { return std::ssize(from.bytes); }
-  [[nodiscard]] std::string describe() const override { return "a device"; }
+  [[nodiscard]] std::string describe() const override { return path_; }
 
  private:
+  const char* path_;
   Source source_;
 };
 

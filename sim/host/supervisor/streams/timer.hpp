@@ -14,6 +14,9 @@ class Timer final : public Waiter, public std::enable_shared_from_this<Timer> {
  public:
   Timer(Hardware& hardware, bool is_wall, std::function<void()> on_expiry)
       : hardware_(hardware), is_wall_(is_wall), on_expiry_(std::move(on_expiry)) {}
+  Timer(const Timer&) = delete;
+  Timer& operator=(const Timer&) = delete;
+  ~Timer() override { hardware_.timeline.cancel(expiry_); }
 
   /// A zero `value` disarms the timer.
   void set(Duration value, bool is_absolute, Duration interval) {
@@ -40,14 +43,10 @@ class Timer final : public Waiter, public std::enable_shared_from_this<Timer> {
 
  private:
   void schedule() {
-    generation_ += 1;
+    hardware_.timeline.cancel(expiry_);
     if (deadline_.reading == kNever) return;
-    hardware_.timeline.at(
-        hardware_.when(deadline_), [weak = weak_from_this(), generation = generation_] {
-          if (const auto timer = weak.lock(); timer && timer->generation_ == generation) {
-            timer->expire();
-          }
-        });
+    expiry_ = hardware_.timeline.at(hardware_.with_slack(hardware_.when(deadline_)),
+                                    [this] { expire(); });
   }
 
   void expire() {
@@ -64,7 +63,7 @@ class Timer final : public Waiter, public std::enable_shared_from_this<Timer> {
   std::function<void()> on_expiry_;
   Deadline deadline_;
   Duration interval_;
-  u64 generation_ = 0;
+  EventHandle expiry_;
 };
 
 class TimerFile final : public File {

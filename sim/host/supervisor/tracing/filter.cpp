@@ -67,7 +67,7 @@ std::vector<sock_filter> build_filter(u32 default_action) {
   filter.load(kNumberOffset);
   filter.if_any_of({kInjectionEnd}, SECCOMP_RET_TRACE);
   filter.if_any_of({SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_madvise, SYS_munmap, SYS_mprotect,
-                    SYS_mremap, SYS_mincore, SYS_sigaltstack, SYS_arch_prctl},
+                    SYS_mremap, SYS_mincore, SYS_arch_prctl},
                    SECCOMP_RET_ALLOW);
 
   filter.load(kCallerOffset + 4);
@@ -96,6 +96,7 @@ std::vector<sock_filter> build_filter(u32 default_action) {
   filter.if_null(cpu::kEpollPwait2, 4, default_action, SECCOMP_RET_TRACE);
   filter.if_null(SYS_ppoll, 3, default_action, SECCOMP_RET_TRACE);
   filter.if_null(SYS_pselect6, 5, default_action, SECCOMP_RET_TRACE);
+  filter.if_null(SYS_sigaltstack, 0, SECCOMP_RET_ALLOW, default_action);
   filter.if_null(SYS_rt_sigaction, 1, SECCOMP_RET_ALLOW, default_action);
   filter.skip_if_equal(SYS_mmap, 1);
   filter.finish_with(default_action);

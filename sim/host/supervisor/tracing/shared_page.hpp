@@ -17,6 +17,11 @@ inline constexpr std::uint64_t kSharedBytes = 0x7000;
 /// Reading a clock takes this long, so that a loop on the clock ends.
 inline constexpr std::int64_t kClockReadNanoseconds = 100;
 
+/// Where a thread may be overtaken, apart from system calls.
+enum class LockKind : std::uint8_t { mutex, semaphore };
+/// As the first argument of sched_yield(), marks such a place. The second one is its kind.
+inline constexpr std::uint64_t kLockMarker = 0x736e'6f77'666c'6b21;
+
 struct SystemCall {
   std::int64_t number = 0;  // An injected call's result replaces it.
   std::array<std::uint64_t, 6> args{};
@@ -26,6 +31,8 @@ struct SharedPage {
   std::int64_t monotonic = 0;         // the running machine's clock, in nanoseconds
   std::int64_t wall_offset = 0;       // added to that for Unix time
   std::int64_t clock_reads_left = 0;  // At zero, the vDSO makes a system call, so others can run.
+  std::array<std::int64_t, 2> locks_left{};  // the same for the lock library, by LockKind
+  std::int64_t thread_id = 0;                // of the running thread
   // The arguments of injected calls:
   std::array<SystemCall, 128> calls;
   std::array<char, 64> path{};

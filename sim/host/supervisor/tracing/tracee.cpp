@@ -32,6 +32,10 @@ iovec remote_buffer(Address address, std::size_t size) {
   return {std::bit_cast<void*>(address), size};
 }
 
+std::optional<Address> tls_of_clone(u64 flags, Address tls) {
+  return (flags & CLONE_SETTLS) != 0 ? std::optional{tls} : std::nullopt;
+}
+
 SignalSet signal_set_in(std::string_view status, std::string_view name) {
   status.remove_prefix(status.find(name) + name.size());
   SignalSet set = 0;
@@ -56,10 +60,19 @@ Tracee Tracee::clone(u64 flags, Address stack, Address tls) {
   Tracee child{*tracer_, static_cast<pid_t>(id), is_thread ? process_ : static_cast<pid_t>(id)};
   child.listener_ = listener_;
   TEMP_FAILURE_RETRY(::waitpid(child.id_, nullptr, __WALL));
-  const bool has_tls = (flags & CLONE_SETTLS) != 0;
-  child.registers_ =
-      cpu::after_clone(registers_, stack, has_tls ? std::optional{tls} : std::nullopt);
+  child.registers_ = cpu::after_clone(registers_, stack, tls_of_clone(flags, tls));
   return child;
+}
+
+Tracee Tracee::clone_into(Tracee spare, u64 flags, Address stack, Address tls) const {
+  SignalSet mask = 0;
+  trace(PTRACE_GETSIGMASK, id_, &mask, sizeof mask);
+  trace(PTRACE_SETSIGMASK, spare.id_, &mask, sizeof mask);
+  const cpu::FloatRegisters floats = float_registers();
+  trace(PTRACE_SETFPREGS, spare.id_, &floats);
+  spare.registers_ = cpu::after_clone(registers_, stack, tls_of_clone(flags, tls));
+  spare.is_in_call_ = false;
+  return spare;
 }
 
 void Tracee::exit() {
@@ -142,14 +155,18 @@ Trap Tracee::await_trap() {
 }
 
 // Looking for a cycle is slow, so it happens ever more rarely.
-void Tracee::on_tick(u32 ticks, Duration& cpu_time_at_first_tick) const {
+void Tracee::on_tick(u32 ticks, Duration& cpu_time_at_first_tick) {
   clockid_t clock = 0;
   timespec time{};
   if (::clock_getcpuclockid(process_, &clock) == 0) ::syscall(SYS_clock_gettime, clock, &time);
   const Duration cpu_time = seconds(time.tv_sec) + nanoseconds(time.tv_nsec);
   if (ticks == 1) cpu_time_at_first_tick = cpu_time;
   if (cpu_time - cpu_time_at_first_tick > tracer_->cpu_time_max()) {
-    throw Limit{
+    trace(PTRACE_INTERRUPT, id_);
+    TEMP_FAILURE_RETRY(::waitpid(id_, nullptr, __WALL));
+    load_registers();
+    is_in_call_ = false;
+    throw Hang{
         "a thread computes or spins for longer than --node-timeout without a system call, and "
         "only one thread runs at a time"};
   }
@@ -166,12 +183,17 @@ int Tracee::run_until_stop(int request) const {
 
 // ---- Spinning -------------------------------------------------------------------------------
 
-/// Runs one instruction, unless it is a system call or faults. A fault recurs when the thread runs.
+/// Runs one instruction, unless it is a system call or a breakpoint, or faults. A fault recurs when
+/// the thread runs.
 bool Tracee::step() {
-  if (cpu::is_call_instruction(next_code())) return false;
-  const int status = run_until_stop(PTRACE_SINGLESTEP);
+  const u64 code = next_code();
+  if (cpu::is_call_instruction(code) || static_cast<char>(code) == cpu::kBreakpoint) return false;
+  int status = 0;
+  do {  // on_tick() may have left an interrupt pending.
+    status = run_until_stop(PTRACE_SINGLESTEP);
+  } while (stop_event(status) != 0);
   load_registers();
-  return WSTOPSIG(status) == SIGTRAP && stop_event(status) == 0;
+  return WSTOPSIG(status) == SIGTRAP;
 }
 
 /// If the thread repeats a cycle of states, leaves it in the cycle's smallest state, which does not
@@ -240,12 +262,21 @@ Result Tracee::map_file(SystemCall call, const RealFile& file, bool is_writable)
   return results[1];
 }
 
-void Tracee::stop_for_inspection() {
-  if (!notification_) return;
-  trace(PTRACE_INTERRUPT, id_);
-  Tracer::answer(*listener_, *std::exchange(notification_, {}), -ENOSYS);
-  TEMP_FAILURE_RETRY(::waitpid(id_, nullptr, __WALL));
-  load_registers();
+void Tracee::undo_call() {
+  if (!std::exchange(is_in_call_, false)) return;
+  if (notification_) {
+    trace(PTRACE_INTERRUPT, id_);
+    Tracer::answer(*listener_, *std::exchange(notification_, {}), -ENOSYS);
+    TEMP_FAILURE_RETRY(::waitpid(id_, nullptr, __WALL));
+    load_registers();
+  }
+  registers_ = cpu::before_call(registers_, call_);
+}
+
+void Tracee::run_instructions(u64 count) {
+  store_registers(registers_);
+  while (count-- != 0 && step()) {
+  }
 }
 
 // ---- State ----------------------------------------------------------------------------------
@@ -301,6 +332,12 @@ void Tracee::write(Address address, std::string_view bytes) const {
   const iovec local{const_cast<char*>(bytes.data()), bytes.size()};
   const iovec remote = remote_buffer(address, bytes.size());
   require(::process_vm_writev(id_, &local, 1, &remote, 1, 0) == std::ssize(bytes), EFAULT);
+}
+
+void Tracee::write_code(std::span<const Address> addresses, char byte) const {
+  const RealFile memory{checked(
+      ::open(fmt::format("/proc/{}/mem", id_).c_str(), O_WRONLY | O_CLOEXEC), "set a breakpoint")};
+  for (const Address address : addresses) memory.write(address, {&byte, 1});
 }
 
 // ---- Starting a program ---------------------------------------------------------------------

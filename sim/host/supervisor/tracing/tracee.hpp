@@ -18,7 +18,13 @@ namespace snowflk::supervisor {
 enum class Trap : u8 {
   call,    // It is at the entry of `Tracee::call()`.
   signal,  // It is about to receive `Tracee::signal()`.
-  spin     // It is in a loop that only another thread can end.
+  spin,    // It is in a loop that only another thread can end.
+  breakpoint
+};
+
+/// A thread has run for too long without a system call. ptrace now holds it.
+struct Hang : Limit {
+  using Limit::Limit;
 };
 
 /// Signal N is bit N - 1.
@@ -39,6 +45,9 @@ class Tracee {
                       const SignalMasks& signals);
   /// Creates a thread or a process. REQUIRES: ptrace holds the thread.
   Tracee clone(u64 flags, Address stack, Address tls);
+  /// Like clone() for a thread, but much faster. `spare` is a thread of the same process that
+  /// ptrace holds, and that has no alternate signal stack.
+  [[nodiscard]] Tracee clone_into(Tracee spare, u64 flags, Address stack, Address tls) const;
   /// Ends this thread, which is not the first of its process. REQUIRES: ptrace holds the thread.
   void exit();
   /// Kills the whole process. reap() must follow for each thread, and last for the first one.
@@ -61,8 +70,11 @@ class Tracee {
   Result inject(const SystemCall& call) { return inject({&call, 1})[0]; }
   /// Maps the supervisor's `file`. `call` is an mmap(), whose descriptor is ignored.
   Result map_file(SystemCall call, const RealFile& file, bool is_writable);
-  /// Moves a thread from a notification into a ptrace stop. It must not be resumed afterwards.
-  void stop_for_inspection();
+  /// Makes ptrace hold the thread right before its current call, which it has then not made.
+  void undo_call();
+  /// Stops early at a system call or a fault. REQUIRES: ptrace holds the thread outside a call, and
+  /// no real signal is pending.
+  void run_instructions(u64 count);
 
   // ---- State ---------------------------------------------------------------------------------
 
@@ -81,6 +93,8 @@ class Tracee {
   // These throw EFAULT.
   [[nodiscard]] std::string read(Address address, std::size_t size) const;
   void write(Address address, std::string_view bytes) const;
+  /// Puts `byte` into the program itself, at each address.
+  void write_code(std::span<const Address> addresses, char byte) const;
 
  private:
   Tracee(Tracer& tracer, pid_t id, pid_t process) : tracer_(&tracer), id_(id), process_(process) {}
@@ -91,7 +105,7 @@ class Tracee {
   void map_shared_page();
   Trap run(int signal);
   Trap await_trap();
-  void on_tick(u32 ticks, Duration& cpu_time_at_first_tick) const;
+  void on_tick(u32 ticks, Duration& cpu_time_at_first_tick);
   bool step();
   bool finds_cycle();
   void load_registers();

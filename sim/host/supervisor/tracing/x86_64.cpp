@@ -115,7 +115,48 @@ Registers after_clone(const Registers& parent, Address stack, std::optional<Addr
   return child;
 }
 
+Registers before_call(Registers registers, const SystemCall& call) {
+  registers.rip -= 2;
+  return with_result(registers, call.number);
+}
+
+Registers at_breakpoint(Registers registers) {
+  registers.rip -= sizeof kBreakpoint;
+  return registers;
+}
+
 bool is_call_instruction(u64 code) { return (code & 0xffff) == 0x050f; }
+
+// Without decoding all code, a match could lie inside another instruction. So it must also be
+// followed by one that uses its result, which leaves odds of about one in a billion for each byte.
+std::vector<std::size_t> find_compare_and_swaps(std::string_view code) {
+  const auto byte = [&](std::size_t at) {
+    return at < code.size() ? static_cast<u8>(code[at]) : 0;
+  };
+  const auto skip_rex_prefix = [&](std::size_t at) {
+    return at + ((byte(at) & 0xf0) == 0x40 ? 1 : 0);
+  };
+  std::vector<std::size_t> offsets;
+  for (std::size_t lock = 0; (lock = code.find('\xf0', lock)) != std::string_view::npos; ++lock) {
+    const std::size_t opcode = skip_rex_prefix(lock + 1);
+    if (byte(opcode) != 0x0f || (byte(opcode + 1) & 0xfe) != 0xb0) continue;
+    const int mode = byte(opcode + 2) >> 6;
+    const int base = byte(opcode + 2) & 7;
+    const std::size_t displacement = mode == 1 ? 1 : mode == 2 || base == 5 ? 4 : 0;
+    const std::size_t next = skip_rex_prefix(opcode + (base == 4 ? 4 : 3) + displacement);
+    const bool tests_result =
+        (byte(next) & 0xfe) == 0x74 ||  // je and jne, near or far; sete, setne
+        (byte(next) == 0x0f && (byte(next + 1) & 0xee) == 0x84);
+    if (mode != 3 && tests_result) offsets.push_back(lock);
+  }
+  return offsets;
+}
+
+bool ends_with_function_call(u64 code) {
+  const auto from = [code](int length) { return code >> (64 - 8 * length); };
+  const auto is_indirect = [&](int length) { return (from(length) & 0x38ff) == 0x10ff; };
+  return (from(5) & 0xff) == 0xe8 || is_indirect(2) || is_indirect(3) || is_indirect(6);
+}
 
 std::optional<Registers> after_counter_read(Registers registers, u64 code, u64 value) {
   const u64 length = counter_read_length(code);

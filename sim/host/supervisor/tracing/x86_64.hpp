@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "sim/host/supervisor/base/errors.hpp"
 #include "sim/host/supervisor/tracing/shared_page.hpp"
@@ -63,8 +64,21 @@ Registers at_program_start(const Registers& registers, Address entry, Address st
 /// The registers of a new thread. A zero `stack` keeps that of its parent.
 Registers after_clone(const Registers& parent, Address stack, std::optional<Address> tls);
 
+/// The registers with which a thread that is in `call`, or has just left it, makes it again.
+Registers before_call(Registers registers, const SystemCall& call);
+
+/// One byte of machine code that raises SIGTRAP.
+inline constexpr char kBreakpoint = '\xcc';
+/// The registers of a thread that has hit a breakpoint, at the instruction that it has replaced.
+Registers at_breakpoint(Registers registers);
+
+/// The offsets of the atomic compare-and-swap instructions in `code`.
+std::vector<std::size_t> find_compare_and_swaps(std::string_view code);
+
 /// `code` holds the bytes at the next instruction.
 bool is_call_instruction(u64 code);
+/// `code` holds the eight bytes before an address. Whether that may be a return address.
+bool ends_with_function_call(u64 code);
 /// If `code` reads the time stamp counter, returns the registers after it has read `value`.
 std::optional<Registers> after_counter_read(Registers registers, u64 code, u64 value);
 /// Makes reads of the time stamp counter fault, in this process and its children. If only the
