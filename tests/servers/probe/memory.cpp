@@ -4,6 +4,8 @@
 #include <sys/shm.h>
 #include <sys/statfs.h>
 
+#include <fstream>
+
 #include "tests/servers/probe/probe.hpp"
 
 namespace probe {
@@ -127,6 +129,19 @@ void memory_file_system() {
   SNOWFLK_SHOW(statfs("/proc/self", &status) == 0 && status.f_type == PROC_SUPER_MAGIC);
 }
 
+// Node.js reads its memory usage there.
+void memory_usage() {
+  constexpr int kResidentField = 24;
+  std::ifstream stat{"/proc/self/stat"};
+  std::string field;
+  for (int number = 1; number <= kResidentField; ++number) stat >> field;
+  SNOWFLK_SHOW(std::stol(field) > 0);
+  long size = 0;
+  long resident = 0;
+  std::ifstream{"/proc/self/statm"} >> size >> resident;
+  SNOWFLK_SHOW(size >= resident && resident > 0);
+}
+
 void memory_heap() {
   // Nothing may allocate while the heap has another size than the C library thinks.
   const long start = syscall(SYS_brk, 0L);
@@ -145,7 +160,8 @@ void memory_heap() {
 Cases memory_cases() {
   return {SNOWFLK_CASE(memory_of_files),    SNOWFLK_CASE(memory_errors),
           SNOWFLK_CASE(memory_across_fork), SNOWFLK_CASE(memory_segments),
-          SNOWFLK_CASE(memory_file_system), SNOWFLK_CASE(memory_heap)};
+          SNOWFLK_CASE(memory_file_system), SNOWFLK_CASE(memory_usage),
+          SNOWFLK_CASE(memory_heap)};
 }
 
 }  // namespace probe

@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 
 #include <atomic>
+#include <cfenv>
 #include <condition_variable>
 #include <mutex>
 
@@ -151,6 +152,28 @@ void thread_exits() {
   std::jthread{[] { in_child([] { SNOWFLK_SHOW(gettid() == getpid()); }); }}.join();
 }
 
+// The supervisor reuses real threads, so each round changes what the next one must not inherit.
+void thread_start_state() {
+  block({SIGUSR1});
+  std::vector<char> signal_stack(1 << 16);
+  for (const int rounding : {FE_UPWARD, FE_DOWNWARD, FE_TONEAREST}) {
+    std::fesetround(rounding);
+    std::jthread{[&] {
+      stack_t old_stack{};
+      const stack_t stack{signal_stack.data(), 0, signal_stack.size()};
+      SNOWFLK_SHOW(sigaltstack(&stack, &old_stack) == 0 && old_stack.ss_flags == SS_DISABLE);
+      sigset_t set;
+      SNOWFLK_SHOW(pthread_sigmask(SIG_BLOCK, nullptr, &set) == 0 && sigismember(&set, SIGUSR1));
+      SNOWFLK_SHOW(sigismember(&set, SIGUSR2));
+      SNOWFLK_SHOW(sigpending(&set) == 0 && sigisemptyset(&set));
+      SNOWFLK_SHOW(std::fegetround() == rounding);
+      std::fesetround(FE_TOWARDZERO);
+      block({SIGUSR2});
+      SNOWFLK_SHOW(raise(SIGUSR2));
+    }}.join();
+  }
+}
+
 void thread_robust_mutex() {
   auto* const mutex = static_cast<pthread_mutex_t*>(
       mmap(nullptr, kPage, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0));
@@ -173,6 +196,7 @@ Cases thread_cases() {
           SNOWFLK_CASE(thread_cancellation),
           SNOWFLK_CASE(thread_signals),
           SNOWFLK_CASE(thread_exits),
+          SNOWFLK_CASE(thread_start_state),
           SNOWFLK_CASE(thread_robust_mutex)};
 }
 
