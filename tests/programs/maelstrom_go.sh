@@ -11,6 +11,7 @@ swarm() {  # These nodes have no failover.
 }
 swarm 0 1..3 ./node --twice 100% --faults drift
 reports() { swarm "$1" 1 "MISTAKE=$2 ./node" --time-scale 150ms "${@:4}"; says "$3"; }
+reports 0 busy verdict=pass
 reports 7 panic 'exited with code 2'
 reports 4 deadlock 'n1: 1 goroutine: sync.Mutex.Lock in main.execute (node.go:'
 reports 4 spin 'spins without system calls, in main.misbehave' --node-timeout 1s

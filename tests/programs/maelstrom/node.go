@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
+	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -84,6 +86,14 @@ func misbehave() {
 		panic("last words")
 	case "deadlock":
 		lock.Lock()
+	case "busy": // The collector must preempt the loop with a signal.
+		var isDone atomic.Bool
+		time.AfterFunc(time.Millisecond, func() {
+			runtime.GC()
+			isDone.Store(true)
+		})
+		for !isDone.Load() {
+		}
 	case "spin":
 		for {
 		}

@@ -21,8 +21,10 @@ std::string describe_wait(Thread& thread) {
   constexpr std::size_t kFilesShown = 6;
   if (thread.is_spinning) {
     const std::vector<std::string> stack = guess_stack(thread.tracee);
-    return fmt::format("{}{}{}", sim::server::kSpinningThreadText, stack.empty() ? "" : ", in ",
-                       fmt::join(stack, ", called by "));
+    if (stack.empty()) return std::string{sim::server::kSpinningThreadText};
+    return fmt::format("{}, in {}{}{}", sim::server::kSpinningThreadText, stack[0],
+                       stack.size() > 1 ? "; its stack has return addresses in " : "",
+                       fmt::join(std::span{stack}.subspan(1), ", "));
   }
   if (thread.process->is_stopped) return "is stopped by SIGSTOP";
   if (!thread.is_blocked || thread.call.attempts == 0) return "runs";

@@ -46,8 +46,9 @@ Symbols::Functions read_functions(const Mapping& first) {
 
 const Symbols::Functions& Symbols::functions_in(const Mapping& mapping) {
   const auto [entry, is_new] = functions_.try_emplace(mapping.name);
-  if (is_new)
+  if (is_new) {
     entry->second = read_functions(*std::ranges::find(mappings_, mapping.name, &Mapping::name));
+  }
   return entry->second;
 }
 

@@ -23,6 +23,9 @@ constexpr int stop_event(int status) { return status >> 16; }
 constexpr bool is_call_stop(int status) { return WSTOPSIG(status) == (SIGTRAP | 0x80); }
 
 // The C library's wrapper is variadic, and its enumerators differ between versions.
+constexpr std::size_t kCycleStepsMax = 2'000;
+constexpr std::size_t kCycleStepsPerTick = 64;  // so that long computations lose little time
+
 template <class Data = long>
 long trace(int request, pid_t thread, Data data = 0, Address address = 0) {
   return ::syscall(SYS_ptrace, request, thread, address, data);
@@ -98,7 +101,7 @@ Trap Tracee::resume(Result result) {
     Tracer::answer(*listener_, *std::exchange(notification_, {}), result);
     return await_trap();
   }
-  if (std::exchange(is_spinning_, false) && finds_cycle()) return Trap::spin;
+  if (std::exchange(is_spinning_, false) && finds_cycle(kCycleStepsMax)) return Trap::spin;
   if (is_in_call_ && result != kRunInKernel) registers_ = cpu::with_result(registers_, result);
   return run(0);
 }
@@ -119,7 +122,10 @@ Trap Tracee::deliver(const siginfo_t& signal, std::optional<i64> interrupted_cal
   return run(signal.si_signo);
 }
 
-void Tracee::raise(int signal) const { ::syscall(SYS_tgkill, process_, id_, signal); }
+void Tracee::raise(int signal) {
+  is_spinning_ = false;  // A single step would swallow the signal.
+  ::syscall(SYS_tgkill, process_, id_, signal);
+}
 
 Trap Tracee::run(int signal) {
   store_registers(registers_);
@@ -149,7 +155,11 @@ Trap Tracee::await_trap() {
     is_in_call_ = false;
     if (stop_event(wakeup.status) == 0) return Trap::signal;
     // on_tick() has interrupted the thread, perhaps before an earlier call.
-    if (ticks > 1 && !cpu::is_in_call(registers_) && finds_cycle()) return Trap::spin;
+    const std::size_t steps = std::min(ticks * kCycleStepsPerTick, kCycleStepsMax);
+    if (ticks > 1 && !cpu::is_in_call(registers_) && finds_cycle(steps)) {
+      Tracer::tick_faster();
+      return Trap::spin;
+    }
     trace(PTRACE_CONT, id_);
   }
 }
@@ -198,8 +208,7 @@ bool Tracee::step() {
 
 /// If the thread repeats a cycle of states, leaves it in the cycle's smallest state, which does not
 /// depend on when the real timer interrupted it.
-bool Tracee::finds_cycle() {
-  constexpr std::size_t kStepsMax = 2'000;
+bool Tracee::finds_cycle(std::size_t steps_max) {
   constexpr std::size_t kStackBytes = 512;
   const auto state = [this] {
     const Address stack = cpu::stack_pointer(registers_) - kStackBytes / 4;
@@ -209,7 +218,7 @@ bool Tracee::finds_cycle() {
   };
   std::vector<u64> cycle;
   do {
-    if (cycle.size() == kStepsMax || !step()) return false;
+    if (cycle.size() == steps_max || !step()) return false;
     cycle.push_back(state());
   } while (cycle.size() == 1 || cycle.back() != cycle.front());
   // A loop that counts in memory repeats some states too, but not all of them.

@@ -57,15 +57,18 @@ void on_supervisor_signal(int signal) {
   if (signal == SIGHUP) state.is_orphaned = 1;
 }
 
+void tick_every(timeval interval) {
+  const itimerval timer{interval, interval};
+  ::setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
 void take_over_signals() {
   for (int signal = 1; signal < NSIG; ++signal) std::signal(signal, SIG_DFL);
   struct sigaction action = {};
   action.sa_handler = on_supervisor_signal;
   for (const int signal : {SIGCHLD, SIGALRM, SIGHUP}) ::sigaction(signal, &action, nullptr);
   ::pthread_sigmask(SIG_SETMASK, &action.sa_mask, nullptr);
-  constexpr timeval kTick{.tv_sec = 0, .tv_usec = 100'000};
-  const itimerval timer{kTick, kTick};
-  ::setitimer(ITIMER_REAL, &timer, nullptr);
+  tick_every({.tv_sec = 0, .tv_usec = 20'000});
 }
 
 void set_resource_limits() {
@@ -142,6 +145,8 @@ void Tracer::answer(const RealFile& listener, u64 notification, Result result) {
 void Tracer::prefer_one_core(const RealFile& listener) {
   ::ioctl(listener.descriptor(), kSetListenerFlags, 1);
 }
+
+void Tracer::tick_faster() { tick_every({.tv_sec = 0, .tv_usec = 1'000}); }
 
 bool Tracer::is_orphaned() { return signal_state().is_orphaned != 0; }
 

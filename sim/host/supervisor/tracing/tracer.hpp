@@ -40,6 +40,8 @@ class Tracer {
   /// Waits until the running thread makes a call or stops, or for a tenth of a second.
   /// `listener` is null without notifications.
   static Wakeup wait(pid_t thread, const RealFile* listener);
+  /// Call when a thread spins. Its program is likely to do that again, and only a tick notices it.
+  static void tick_faster();
   static void answer(const RealFile& listener, u64 notification, Result result);
   /// Makes the listener's threads and the supervisor wake each other on one core, if Linux can.
   static void prefer_one_core(const RealFile& listener);
