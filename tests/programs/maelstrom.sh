@@ -65,6 +65,12 @@ notices_a_changing_file() {
   kill $writer
   says 'does not control'
 }
+reports_undefined_behavior() {
+  echo 'int main(int count, char**) { count += 0x7fffffff; }' >overflow.cc
+  "${CXX:-g++}" -fsanitize=undefined overflow.cc -o overflow
+  exits 1 snowflk sim run values.json --maelstrom './overflow && exec python3 odd.py plain'
+  says 'signed integer overflow'
+}
 carries_any_message() {
   green snowflk sim run values.json --maelstrom 'python3 odd.py chatty' --page page.html --verbose
   says 'prints: <b>got</b> cas'
@@ -160,11 +166,15 @@ swarm 0 1..8 'python3 odd.py disk'; never_says crashes=0
 restarts_a_node_with_a_disk
 swarm 0 1..8 'python3 odd.py file'; never_says crashes=0
 keeps_files
+swarm 0 1..3 'python3 odd.py unsynced_file'; says 'add --faults restarts'
+swarm 0 1..3 'echo >boot.log; sync boot.log; exec maelstrom_node'; says crashes=0
 
 carries_any_message
+reports_undefined_behavior
 reports 0 system 'prints: alarm' --verbose; [ ! -e written.log ]
 reports 8 udp 'only TCP is simulated'
 reports 7 spin 'runs without waiting' --node-timeout 1s; says 'in misbehave'
+reports 7 idle_loop 'runs without waiting'; says 'in misbehave'
 reports 7 stuck 'is deadlocked'; says 'a lock or a condition'
 reports 7 abort 'was killed by SIGABRT'; says 'last words'
 reports 7 exit 'exited with code 1'; says lin-kv
@@ -172,6 +182,7 @@ reports 3 panic 'panicked at log.rs:7'
 reports 4 flood 'floods the network with gossip'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
 reports 3 thread 'an uncaught error ended a thread'
+reports 0 ticks verdict=pass --time-scale 4s
 reports 0 wordy verdict=pass --time-scale 4s
 reports 3 text 'which is not a JSON object'
 reports 3 joined 'two messages share the line'; says 'xxx"}}{"src"'
@@ -189,6 +200,7 @@ notices_a_changing_file
 refuses ./missing 'was not found'
 refuses 'python3 missing.py' 'No such file'
 refuses node.wasm 'go build -o node'
+refuses maelstrom_node 'contradicts --nodes' --node-count 3 --nodes 5
 refuses maelstrom_node 'expected duplicates, pauses' --faults fire
 refuses maelstrom_node '--no-faults: expected' --no-faults fire
 waits_for_its_processes

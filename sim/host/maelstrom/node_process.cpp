@@ -119,6 +119,7 @@ sim::VirtualTime NodeProcess::take_turn(NodeRequest request) {
   output_ += response.output;
   error_output_ += response.error_output;
   has_synced_ = response.has_synced;
+  if (response.has_written) launcher().has_written_files = true;
   // One thread's panic often ends a process only later, such as through a poisoned mutex.
   if (first_panic_.empty()) first_panic_ = sim::find_uncaught_error(error_output_);
   if (error_output_.size() > program::kStderrBytesMax) {

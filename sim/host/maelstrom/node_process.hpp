@@ -16,6 +16,7 @@ struct Launcher {
   bool has_node_n0 = false;  // The last node has that name.
   std::shared_ptr<supervisor::NodeLink> link{};
   u64 last_handle = 0;
+  bool has_written_files = false;  // in any run of this process
 };
 Launcher& launcher();
 

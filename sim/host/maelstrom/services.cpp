@@ -33,7 +33,7 @@ std::optional<Json> DiskService::handle(stores::Host& host, const Json& request)
 
 void DiskService::note_synced_file(stores::Host& host) {
   if (std::exchange(has_synced_file_, true)) return;
-  host.write("(it syncs files)", "true");
+  host.write("its files", "as synced");
   pending_replies_.emplace_back();
 }
 

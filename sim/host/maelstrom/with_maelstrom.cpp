@@ -28,8 +28,14 @@ namespace {
 bool uses_its_disk(const AnyProtocol& program) {
   const auto result = sim::run_isolated([&] {
     sim::discard_stderr();
-    return sim::writes_to_disk(*sim::with_maelstrom_faults(program, "")) ? "yes" : "no";
+    if (sim::writes_to_disk(*sim::with_maelstrom_faults(program, ""))) return "yes";
+    return maelstrom::launcher().has_written_files ? "unsynced" : "no";
   });
+  if (result && result->text == "unsynced") {
+    print_error(
+        "the nodes write files but sync none, so they are not restarted; if those files hold "
+        "their state, add --faults restarts");
+  }
   return result && result->text == "yes";
 }
 
@@ -62,7 +68,7 @@ std::vector<std::string> node_environment() {
         std::ranges::find_if(variables, [&](auto& it) { return it.starts_with(prefix); });
     if (own == variables.end()) {
       variables.emplace_back(variable);
-    } else if (prefix == "ASAN_OPTIONS=" || prefix == "ERL_ZFLAGS=") {
+    } else if (prefix.ends_with("SAN_OPTIONS=") || prefix == "GORACE=" || prefix == "ERL_ZFLAGS=") {
       *own = fmt::format("{} {}", variable, own->substr(prefix.size()));
     }
   }
@@ -95,6 +101,8 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
                            .loads_at_each_start = options.process_per_start,
                            .has_node_n0 = options.node_count != 0};
   if (options.node_count != 0) {
+    print_error(fmt::format("reports and scenarios count the nodes from 1, and call n0 node {}",
+                            options.node_count));
     words->insert(words->end(), {"--node-count", std::to_string(options.node_count)});
   }
   std::at_quick_exit([] { maelstrom::launcher().link.reset(); });  // Reaps a worker's programs.

@@ -155,8 +155,9 @@ void add_thread_states(const World& world, Violation& violation) {
     for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
       text += fmt::format("  n{}: {}\n", host.id.value, line);
       // The refusals that the sentence counts were then the simulator's own.
-      if (line.starts_with(kNoInitReply))
+      if (line.starts_with(kNoInitReply)) {
         violation.sentence = fmt::format("node {} {}", host.id.value, line);
+      }
     }
   }
   if (!text.empty()) violation.details += "the threads at the end:\n" + text;

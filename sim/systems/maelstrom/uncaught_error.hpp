@@ -13,13 +13,15 @@ namespace snowflk::sim {
 inline std::vector<std::string> find_uncaught_error(std::string_view error_output) {
   constexpr std::size_t kBytesMax = 1000;
   std::size_t first = error_output.size();
-  for (const std::string_view words : {"panicked at", "panic: ", "fatal error: ",
-                                       "Exception in thread", "Task exception was never retrieved",
-                                       "terminated with exception", "ERROR: AddressSanitizer"}) {
+  for (const std::string_view words :
+       {"panicked at", "panic: ", "fatal error: ", "Exception in thread",
+        "Task exception was never retrieved", "terminated with exception",
+        "ERROR: AddressSanitizer", "WARNING: DATA RACE"}) {
     first = std::min(first, error_output.find(words));
   }
   std::vector<std::string> lines = printable_lines(error_output.substr(first, kBytesMax));
-  const bool has_stack = !lines.empty() && lines[0].contains("Sanitizer");
+  const bool has_stack =
+      !lines.empty() && (lines[0].contains("Sanitizer") || lines[0].contains("DATA RACE"));
   lines.resize(std::min<std::size_t>(lines.size(), has_stack ? 6 : 2));
   return lines;
 }

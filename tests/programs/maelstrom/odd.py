@@ -42,7 +42,8 @@ def execute_with_file(body):
     with open("next", "w") as file:
         json.dump(register.data, file)
         file.flush()
-        os.fsync(file.fileno())
+        if how != "unsynced_file":
+            os.fsync(file.fileno())
     os.rename("next", "data")
     if how == "file":
         os.fsync(directory)
@@ -64,6 +65,15 @@ def misbehave(message):
     elif how == "spin":
         for _ in range(10**15):
             pass
+    elif how == "idle_loop":
+        while True:
+            pass
+    elif how == "ticks":
+        import time
+        start = time.monotonic()
+        for _ in range(40):
+            time.sleep(0.001)
+        assert time.monotonic() - start < 40 * 0.017
     elif how == "stuck":
         import threading
         threading.Event().wait()

@@ -52,7 +52,12 @@ ActionMiddleware add_node_options(CLI::App& command) {
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->flag = "--maelstrom"; });
   const auto set_cluster_size = [&command](const std::string& count) {
     CLI::Option* const nodes = command.get_option_no_throw("--nodes");
-    if (nodes != nullptr && nodes->count() == 0) nodes->add_result(count)->run_callback();
+    if (nodes == nullptr) return;
+    if (nodes->count() == 0) nodes->add_result(count)->run_callback();
+    const std::string& sizes = nodes->results().back();
+    if (sizes != count && sizes != count + ".." + count) {
+      throw CLI::ValidationError{"it contradicts --nodes"};
+    }
   };
   command
       .add_option("--node-count", arguments->node_count,

@@ -75,7 +75,8 @@ std::string UserBuffers::read(u64 offset, u64 size_max) const {
     offset -= skipped;
     std::string more = thread_->tracee.read(
         part.begin + skipped, std::min(part.end - part.begin - skipped, size_max - bytes.size()));
-    bytes = bytes.empty() ? std::move(more) : std::move(bytes) + more;
+    if (bytes.empty()) bytes.swap(more);  // Most calls have one part, which needs no copy.
+    bytes += more;
   }
   return bytes;
 }

@@ -18,8 +18,8 @@ constexpr int kFlagsOnlyForOpening = O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC | O_C
 [[noreturn]] void refuse_outside_change(const Inode& inode) {
   throw Limit{
       fmt::format("it changes {}, which exists outside the simulation. Remove that file if it is "
-                  "left from a real run, or let "
-                  "the command copy it to a new name",
+                  "left from a real run, or let the command copy it to a new name. In place of a "
+                  "build tool such as cargo, run the program that it builds",
                   inode.outside_path)};
 }
 

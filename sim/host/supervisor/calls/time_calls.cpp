@@ -215,9 +215,11 @@ Result sys_timer_create(Thread& thread, clockid_t clock, Address event_address,
   if (counts_processor_time) event.kind = SIGEV_NONE;
   const bool is_wall = !counts_processor_time && is_wall_clock(clock);
   thread.store(id_address, id);
-  process.timers[id] =
-      std::make_shared<Timer>(process.machine->hardware, is_wall,
-                              [&process, id, event] { notify_of_timer(process, id, event); });
+  process.timer_factories[id] = [id, event, is_wall](Process& owner) {
+    return std::make_shared<Timer>(owner.machine->hardware, is_wall,
+                                   [&owner, id, event] { notify_of_timer(owner, id, event); });
+  };
+  process.timers[id] = process.timer_factories[id](process);
   return 0;
 }
 

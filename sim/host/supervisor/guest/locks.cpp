@@ -18,8 +18,9 @@ shared::SharedPage& page() {
 template <auto kReplacement>
 auto call_original(const char* name, auto... arguments) {
   static decltype(kReplacement) original = nullptr;
-  if (original == nullptr)
+  if (original == nullptr) {
     original = reinterpret_cast<decltype(kReplacement)>(::dlsym(RTLD_NEXT, name));
+  }
   return original(arguments...);
 }
 
@@ -31,6 +32,7 @@ namespace snowflk::guest {
 
 // Python asks for ids three times for each thread, which would be a fifth of all its calls.
 long make_call(long number, long a, long b, long c, long d, long e, long f) asm("syscall");
+// NOLINTNEXTLINE(readability-function-size): the C library fixes the parameters.
 long make_call(long number, long a, long b, long c, long d, long e, long f) {
   if (number == SYS_gettid) return page().thread_id;
   return call_original<make_call>("syscall", number, a, b, c, d, e, f);

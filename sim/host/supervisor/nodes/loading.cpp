@@ -3,11 +3,13 @@
 #include <linux/futex.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 
 #include <algorithm>
 
 #include "sim/host/supervisor/processes/descriptors.hpp"
 #include "sim/host/supervisor/processes/lifecycle.hpp"
+#include "sim/host/supervisor/streams/event_counter.hpp"
 
 namespace snowflk::supervisor {
 
@@ -49,6 +51,8 @@ bool is_loading_call(const Thread& thread) {
                                                SYS_clock_gettime,
                                                SYS_clock_getres,
                                                SYS_sigaltstack,
+                                               SYS_eventfd2,
+                                               SYS_timer_create,
                                                SYS_sched_getaffinity});
   const SystemCall call = cpu::without_legacy(thread.tracee.call());
   const auto argument = [&](std::size_t index) { return static_cast<int>(call.args[index]); };
@@ -62,6 +66,7 @@ bool is_loading_call(const Thread& thread) {
     case SYS_mmap: return (argument(3) & MAP_SHARED) == 0 || (argument(2) & PROT_WRITE) == 0;
     case SYS_fcntl: return argument(1) <= F_SETFL || argument(1) == F_DUPFD_CLOEXEC;
     case SYS_ioctl: return argument(1) == TCGETS || argument(1) == FIOCLEX;
+    case SYS_prctl: return argument(0) == PR_SET_THP_DISABLE;
     case SYS_futex: return (argument(1) & FUTEX_CMD_MASK) == FUTEX_WAKE;
     default: return std::ranges::count(kAlways, call.number) != 0;
   }
@@ -74,7 +79,7 @@ void fork_image(Thread& image, Machine& machine, std::map<const File*, FilePtr> 
                ? inode
                : machine.files.resolve(machine.files.root(), inode->path()).existing();
   };
-  ProcessAttributes attributes = *image.process;
+  auto attributes = static_cast<const ProcessAttributes&>(*image.process);
   attributes.directory = own_inode(attributes.directory);
   attributes.memory = std::make_shared<Memory>(*attributes.memory);
   for (Descriptor& descriptor : attributes.descriptors) {
@@ -83,6 +88,8 @@ void fork_image(Thread& image, Machine& machine, std::map<const File*, FilePtr> 
     if (const auto* const file = dynamic_cast<const DiskFile*>(descriptor.file.get())) {
       if (!copy) copy = std::make_shared<DiskFile>(own_inode(file->inode), file->flags);
       static_cast<DiskFile&>(*copy).position = file->position;
+    } else if (const auto* const counter = dynamic_cast<EventCounter*>(descriptor.file.get())) {
+      if (!copy) copy = counter->copy();
     } else if (!copy) {
       copy = machine.files.resolve(machine.files.root(), descriptor.file->describe())
                  .existing()
@@ -94,6 +101,9 @@ void fork_image(Thread& image, Machine& machine, std::map<const File*, FilePtr> 
   }
   Process& process = add_first_process(machine, attributes);
   process.limits = attributes.limits;
+  for (const auto& [id, timer] : image.process->timers) {
+    process.timers[id] = image.process->timer_factories.at(id)(process);
+  }
   image.tracee.undo_call();
   Thread& thread = add_thread(process, image.tracee.clone(0, 0, 0));
   thread.tracee.registers() = image.tracee.registers();

@@ -30,7 +30,8 @@ void retire(Thread& thread) {
   thread.machine().hardware.timeline.cancel(thread.wake_up);
   leave_futex(thread);
   thread.call = {};
-  std::erase(thread.machine().runnable, thread.shared_from_this());
+  std::erase_if(thread.machine().runnable,
+                [&](const ThreadPtr& it) { return it.get() == &thread; });
 }
 
 /// Tells the next owners of the robust mutexes that the thread holds.

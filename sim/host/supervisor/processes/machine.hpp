@@ -99,6 +99,8 @@ struct Process : ProcessAttributes, std::enable_shared_from_this<Process> {
   Duration cpu_time;
   PendingSignals pending_signals;
   std::map<int, std::shared_ptr<Timer>> timers;
+  /// Each creates a POSIX timer again, for a copy of the process.
+  std::map<int, std::function<std::shared_ptr<Timer>(Process&)>> timer_factories;
   WaitQueue child_waiters;
   WaitQueue signal_waiters;
 };
@@ -166,6 +168,7 @@ struct Thread final : Waiter, std::enable_shared_from_this<Thread> {
   bool is_spinning = false;
   bool has_set_signal_stack = false;
   EventHandle wake_up;
+  bool has_short_waits = false;
   VirtualTime held_until;  // It does not run before that time.
   Duration back_off;       // the length of its last pause, while it polls
   CallState call;

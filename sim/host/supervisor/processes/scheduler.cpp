@@ -74,7 +74,10 @@ void back_off(Thread& thread) {
   constexpr u32 kCallsBetweenLongPauses = 4;
   if (thread.idle_calls <= kIdleCallsAtFullSpeed) return;
   const Machine& machine = thread.machine();
-  thread.back_off = std::clamp(thread.back_off * 2, kCallTime * 2, machine.back_off_max);
+  // A program may measure time by counting its sleeps.
+  const Duration longest = thread.has_short_waits ? std::min(machine.back_off_max, milliseconds(16))
+                                                  : machine.back_off_max;
+  thread.back_off = std::clamp(thread.back_off * 2, kCallTime * 2, longest);
   thread.held_until = machine.hardware.timeline.now + thread.back_off;
   thread.idle_calls = kIdleCallsAtFullSpeed;
   if (thread.back_off > milliseconds(1)) thread.idle_calls -= kCallsBetweenLongPauses;
@@ -217,8 +220,9 @@ void wake_polling_threads(Machine& machine) {
     for (const ThreadPtr& thread : process->threads) {
       if (thread->back_off == Duration{} || thread->is_spinning) continue;
       thread->idle_calls = kIdleCallsAtFullSpeed / 2;
-      if (std::exchange(thread->held_until, {}) > machine.hardware.timeline.now)
+      if (std::exchange(thread->held_until, {}) > machine.hardware.timeline.now) {
         thread->on_change(0);
+      }
     }
   }
 }
@@ -237,7 +241,10 @@ Result wait_until(Thread& thread, Deadline deadline, Result if_interrupted) {
   const VirtualTime end = hardware.when(deadline);
   if (end <= hardware.timeline.now) {
     if (thread.call.attempts == 0) note_idle_call(thread);
-    if (thread.call.is_short_wait) thread.idle_calls += kIdleCallsAtFullSpeed / 4;
+    if (thread.call.is_short_wait) {
+      thread.idle_calls += kIdleCallsAtFullSpeed / 4;
+      thread.has_short_waits = true;
+    }
     return -ETIMEDOUT;
   }
   if (thread.call.attempts == 0) {

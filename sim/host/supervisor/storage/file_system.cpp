@@ -243,6 +243,7 @@ const RealFile& FileSystem::contents_of(Inode& inode) {
 
 void FileSystem::write(Inode& inode, u64 offset, std::string_view bytes) {
   require(offset + bytes.size() <= kFileBytesMax, EFBIG);
+  activity.has_written = true;
   if (bytes.size() >= bytes_until_size_check_) {
     u64 stored = 0;
     for (const auto& entry : inodes_) {

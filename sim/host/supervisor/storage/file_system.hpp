@@ -67,16 +67,22 @@ class FileSystem {
   // ---- Durability ----------------------------------------------------------------------------
 
   void sync(const InodePtr& inode) {
-    has_synced_ = true;
+    activity.has_synced = true;
     journal_.sync(inode);
   }
-  [[nodiscard]] bool has_synced() const { return has_synced_; }
   void sync_all();
   /// Reports what is lost. REQUIRES: the machine has no processes.
   void cut_power(sim::Unsynced unsynced);
 
   /// Calls `visit` for each entry that a program has created, parents first.
   void for_each_private_file(const std::function<void(const std::string&, const InodePtr&)>& visit);
+
+  /// What has happened since the owner last cleared it.
+  struct Activity {
+    bool has_written = false;
+    bool has_synced = false;
+  };
+  Activity activity;
 
  private:
   InodePtr look_up(const InodePtr& directory, std::string_view name);
@@ -90,7 +96,6 @@ class FileSystem {
   Journal journal_;
   std::vector<std::weak_ptr<Inode>> inodes_;  // the private ones
   bool has_named_files_ = false;
-  bool has_synced_ = false;
   u64 last_inode_number_ = 0;
   u64 bytes_until_size_check_ = 0;
 };

@@ -11,6 +11,10 @@ class EventCounter final : public File {
   EventCounter(u64 count, bool is_semaphore)
       : File(0), count_(count), is_semaphore_(is_semaphore) {}
 
+  [[nodiscard]] FilePtr copy() const {
+    return std::make_shared<EventCounter>(count_, is_semaphore_);
+  }
+
   Result read(Transfer& into, std::size_t size_max) override {
     if (size_max < sizeof count_) return -EINVAL;
     if (count_ == 0) return -EAGAIN;
