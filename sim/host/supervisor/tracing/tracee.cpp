@@ -122,10 +122,7 @@ Trap Tracee::deliver(const siginfo_t& signal, std::optional<i64> interrupted_cal
   return run(signal.si_signo);
 }
 
-void Tracee::raise(int signal) {
-  is_spinning_ = false;  // A single step would swallow the signal.
-  ::syscall(SYS_tgkill, process_, id_, signal);
-}
+void Tracee::raise(int signal) const { ::syscall(SYS_tgkill, process_, id_, signal); }
 
 Trap Tracee::run(int signal) {
   store_registers(registers_);
@@ -193,17 +190,18 @@ int Tracee::run_until_stop(int request) const {
 
 // ---- Spinning -------------------------------------------------------------------------------
 
-/// Runs one instruction, unless it is a system call or a breakpoint, or faults. A fault recurs when
+/// Runs one instruction, unless it is unsuitable or a signal comes first. That signal recurs when
 /// the thread runs.
 bool Tracee::step() {
-  const u64 code = next_code();
-  if (cpu::is_call_instruction(code) || static_cast<char>(code) == cpu::kBreakpoint) return false;
+  if (!cpu::can_single_step(next_code())) return false;
   int status = 0;
   do {  // on_tick() may have left an interrupt pending.
     status = run_until_stop(PTRACE_SINGLESTEP);
   } while (stop_event(status) != 0);
   load_registers();
-  return WSTOPSIG(status) == SIGTRAP;
+  if (WSTOPSIG(status) == SIGTRAP) return true;
+  if (signal().si_code <= 0) raise(WSTOPSIG(status));  // The step has taken a pending signal.
+  return false;
 }
 
 /// If the thread repeats a cycle of states, leaves it in the cycle's smallest state, which does not

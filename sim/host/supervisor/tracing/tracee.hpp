@@ -64,7 +64,7 @@ class Tracee {
   /// After Trap::signal, runs the handler. `interrupted_call` is repeated if it has SA_RESTART.
   Trap deliver(const siginfo_t& signal, std::optional<i64> interrupted_call);
   /// Makes the signal pending in the real kernel.
-  void raise(int signal);
+  void raise(int signal) const;
   /// Makes the thread run system calls, and returns their results. REQUIRES: ptrace holds it.
   std::vector<Result> inject(std::span<const SystemCall> calls);
   Result inject(const SystemCall& call) { return inject({&call, 1})[0]; }

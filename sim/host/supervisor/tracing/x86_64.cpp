@@ -125,7 +125,12 @@ Registers at_breakpoint(Registers registers) {
   return registers;
 }
 
-bool is_call_instruction(u64 code) { return (code & 0xffff) == 0x050f; }
+// PUSHF and POPF would leak the flag that makes the processor stop. Go uses them to preempt.
+bool can_single_step(u64 code) {
+  const bool is_system_call = (code & 0xffff) == 0x050f;
+  const bool moves_flags = (code & 0xfe) == 0x9c;
+  return !is_system_call && !moves_flags && static_cast<char>(code) != kBreakpoint;
+}
 
 // Without decoding all code, a match could lie inside another instruction. So it must also be
 // followed by one that uses its result, which leaves odds of about one in a billion for each byte.

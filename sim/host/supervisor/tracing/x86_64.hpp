@@ -76,7 +76,7 @@ Registers at_breakpoint(Registers registers);
 std::vector<std::size_t> find_compare_and_swaps(std::string_view code);
 
 /// `code` holds the bytes at the next instruction.
-bool is_call_instruction(u64 code);
+bool can_single_step(u64 code);
 /// `code` holds the eight bytes before an address. Whether that may be a return address.
 bool ends_with_function_call(u64 code);
 /// If `code` reads the time stamp counter, returns the registers after it has read `value`.
