@@ -34,10 +34,12 @@ snowflk_embed(snowflk_cli project_files ${PROJECT_SOURCE_DIR}/examples/new
   store/go/README.md store/go/go.mod store/go/my_store.go store/go/snowflk_store.go
   store/rust/README.md store/rust/Cargo.toml store/rust/src/main.rs
   store/rust/src/snowflk_store.rs
-  rpc-raft/go/README.md rpc-raft/go/go.mod rpc-raft/go/main.go rpc-raft/go/harness/network.go
-  rpc-raft/go/harness/persister.go rpc-raft/go/harness/service.go rpc-raft/go/labgob/labgob.go
-  rpc-raft/go/labrpc/labrpc.go rpc-raft/go/raft/persister.go rpc-raft/go/raftapi/raftapi.go
-  rpc-raft/go/tester1/tester.go rpc-raft/go/harness/payload.go)
+  rpc-raft/go/go.mod rpc-raft/go/main.go rpc-raft/go/labrpc/call.go rpc-raft/go/harness/disk.go
+  rpc-raft/go/harness/gob.go rpc-raft/go/harness/network.go rpc-raft/go/harness/service.go
+  rpc-raft/from/README.md rpc-raft/from/assemble/main.go rpc-raft/from/assemble/solution.go
+  rpc-raft/plain/README.md rpc-raft/plain/labgob/labgob.go rpc-raft/plain/labrpc/labrpc.go
+  rpc-raft/plain/raft/persister.go rpc-raft/plain/raftapi/raftapi.go
+  rpc-raft/plain/tester1/persister.go rpc-raft/plain/tester1/tester.go)
 
 # The layers, from the bottom up. `--ledger` lists the coverage points in the order of the objects.
 set(run_objects raft_objects core image sim_run host_run cli_run)

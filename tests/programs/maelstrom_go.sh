@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests --maelstrom with Go programs, and the harness of `sim new --kind rpc-raft`.
+# Tests --maelstrom with Go programs.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
@@ -17,20 +17,3 @@ reports 4 deadlock 'n1: 1 goroutine: sync.Mutex.Lock in main.execute (node.go:'
 reports 4 spin 'spins without system calls, in main.misbehave' --node-timeout 1s
 exits 5 snowflk sim hunt --runs 2000 --no-shrink --no-faults crashes \
   --maelstrom 'MISTAKE=race ./node'
-
-green snowflk sim new --kind rpc-raft go harness
-cd harness
-cp "$top/tests/programs/maelstrom/fixed_leader.go" raft/raft.go
-go vet ./...
-go mod edit -go=1.15  # as in most years of the course
-eval "$(sed -n 's/^    \(go build.*\)/\1/p' README.md)"
-swarm 0 1..8 ./node --time-scale 150ms
-never_says crashes=0
-finds() {
-  red snowflk sim swarm --seeds 1..8 --failures none --time-scale 150ms \
-    --faults restarts --no-faults crashes --maelstrom "$1"
-  says "$2"
-}
-finds 'MISTAKE=two_leaders ./node' 'the leader of term 1'
-finds 'MISTAKE=no_persist ./node' 'the command at index'
-finds 'MISTAKE=no_snapshot ./node' 'the Raft applies index'

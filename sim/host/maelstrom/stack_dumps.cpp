@@ -14,9 +14,9 @@ namespace {
 constexpr std::string_view kGoroutine = "goroutine ";
 
 bool is_library_frame(std::string_view line) {
-  constexpr auto kPrefixes =
-      std::to_array<std::string_view>({"\t", "created by ", "bufio.", "internal/", "os.", "os/",
-                                       "runtime.", "runtime/", "sync.", "syscall.", "time."});
+  constexpr auto kPrefixes = std::to_array<std::string_view>(
+      {"\t", "created by ", "bufio.", "internal/", "os.", "os/", "reflect.", "runtime.", "runtime/",
+       "sync.", "syscall.", "time."});
   return std::ranges::any_of(kPrefixes, [&](auto prefix) { return line.starts_with(prefix); });
 }
 

@@ -62,7 +62,7 @@ std::string describe_message_body(std::string_view /*name*/, std::string_view by
   std::string text;
   for (const bool selects_nested_values : {false, true}) {
     for (auto field = body.begin(); field != body.end(); ++field) {
-      if (field->is_structured() != selects_nested_values) continue;
+      if (field->is_structured() != selects_nested_values || field.key().starts_with('_')) continue;
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(),
                           sim::dump_exact_json(*field));
     }

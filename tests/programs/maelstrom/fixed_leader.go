@@ -75,6 +75,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, apply chan Ap
 	fmt.Println("debugging output does not disturb the messages")
 	raft := &Raft{me: me, persister: persister}
 	labgob.NewDecoder(bytes.NewBuffer(persister.ReadRaftState())).Decode(&raft.log)
+	apply <- ApplyMsg{} // Some solutions apply messages before Make returns.
 	go func(applied int) {
 		for ; ; time.Sleep(30 * time.Millisecond) {
 			var log Log

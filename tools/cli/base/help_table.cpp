@@ -405,6 +405,7 @@ constexpr ValueName kValueNames[] = {
     {"--find", "WORDS"},
     {"--for", "DURATION"},
     {"--found", "DIR"},
+    {"--from", "DIR", "sim new"},
     {"--history", "FILE"},
     {"--initial", "STRING"},
     {"--into", "FILE"},

@@ -5,6 +5,8 @@ package harness
 
 import (
 	"bufio"
+	"bytes"
+	"encoding/gob"
 	"encoding/json"
 	"log"
 	"math/rand"
@@ -30,8 +32,8 @@ type body struct {
 	ID        int64           `json:"msg_id,omitempty"`
 	InReplyTo int64           `json:"in_reply_to,omitempty"`
 	Nodes     []string        `json:"node_ids,omitempty"`
-	Arguments json.RawMessage `json:"args,omitempty"`
-	Gob       []byte          `json:"gob,omitempty"`
+	Arguments json.RawMessage `json:"args,omitempty"` // only for the story
+	Gob       []byte          `json:"_gob,omitempty"` // Stories omit a name that begins like this.
 	Key       json.RawMessage `json:"key,omitempty"`
 	Value     json.RawMessage `json:"value,omitempty"`
 	From      json.RawMessage `json:"from,omitempty"`
@@ -47,6 +49,7 @@ var (
 	firstID      = rand.Int63n(1_000_000) * 1_000_000
 	callCount    atomic.Int64
 	pendingCalls sync.Map // a channel for each id
+	nodeOfEnd    = map[any]string{}
 )
 
 // Messages use standard output, so what the Raft prints goes to standard error instead.
@@ -100,18 +103,36 @@ func call(destination string, request body, timeout <-chan time.Time) (body, boo
 	}
 }
 
-// Peer is another node, or this one.
-type Peer struct{ name string }
+// pack builds a message with the arguments or the result of a call. As in the course, they travel as
+// gob: an empty slice arrives as nil, and a zero field does not overwrite that of a reused reply.
+func pack(kind string, value any) body {
+	var buffer bytes.Buffer
+	if err := gob.NewEncoder(&buffer).Encode(value); err != nil {
+		log.Fatalf("cannot encode %T: %v", value, err)
+	}
+	readable, _ := json.Marshal(value)
+	return body{Type: kind, Arguments: readable, Gob: buffer.Bytes()}
+}
 
-// Call invokes a method such as "Raft.RequestVote" on the peer. If it returns false, the request or
-// the reply was lost or is late.
-func (peer *Peer) Call(method string, arguments, result any) bool {
+func unpack(content body, value any) {
+	if err := gob.NewDecoder(bytes.NewReader(content.Gob)).Decode(value); err != nil {
+		log.Fatalf("cannot decode %s as %T: %v", content.Arguments, value, err)
+	}
+}
+
+// Call invokes a method of the Raft to which a *labrpc.ClientEnd leads, and reports whether its reply
+// has come in time.
+func Call(end any, method string, arguments, result any) bool {
+	node, isKnown := nodeOfEnd[end]
+	if !isKnown {
+		log.Fatalf("%s is called on a ClientEnd that Make did not get, such as a copy", method)
+	}
 	noteActivity()
 	defer noteActivity()
 	timeout := time.NewTimer(callTimeout)
 	defer timeout.Stop()
 	request := pack(method[strings.Index(method, ".")+1:], arguments)
-	answer, ok := call(peer.name, request, timeout.C)
+	answer, ok := call(node, request, timeout.C)
 	if ok {
 		unpack(answer, result)
 	}

@@ -44,6 +44,14 @@ type store struct {
 	Values  map[string]json.RawMessage
 }
 
+// Before 2021, the course left it to each solution how snapshots reach the service.
+var usesSnapshots bool
+
+// snapshotInstaller is a Raft of 2021 or 2022. It may apply commands that a snapshot has overtaken.
+type snapshotInstaller interface {
+	CondInstallSnapshot(term, index int, snapshot []byte) bool
+}
+
 var activity = make(chan struct{}, 1)
 
 // noteActivity has the role of the Raft checked as soon as it is free.
@@ -93,6 +101,9 @@ func (state *store) execute(request body) body {
 }
 
 func (state *store) applyCommand(raft Raft, index int, command any) {
+	if _, mayRepeat := raft.(snapshotInstaller); mayRepeat && index <= state.Applied {
+		return
+	}
 	if index != state.Applied+1 {
 		fail("the Raft applies index %d after index %d", index, state.Applied)
 	}
@@ -108,7 +119,8 @@ func (state *store) applyCommand(raft Raft, index int, command any) {
 			reply(request, answer)
 		}
 	}
-	if compactor, ok := raft.(interface{ Snapshot(int, []byte) }); ok && index%entriesPerSnapshot == 0 {
+	compactor, ok := raft.(interface{ Snapshot(int, []byte) })
+	if ok && usesSnapshots && index%entriesPerSnapshot == 0 {
 		compactor.Snapshot(index, encode(state))
 	}
 }
@@ -121,7 +133,7 @@ func (state *store) restore(snapshot []byte) {
 }
 
 func (state *store) applySnapshot(raft Raft, applied ApplyMessage) {
-	installer, ok := raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
+	installer, ok := raft.(snapshotInstaller)
 	if ok && !installer.CondInstallSnapshot(applied.SnapshotTerm, applied.SnapshotIndex, applied.Snapshot) {
 		return
 	}
@@ -133,36 +145,75 @@ func (state *store) applySnapshot(raft Raft, applied ApplyMessage) {
 }
 
 // commonFields converts a Raft's own type of apply message.
-func commonFields(own any) (applied ApplyMessage) {
+func commonFields(own reflect.Value) (applied ApplyMessage) {
 	to := reflect.ValueOf(&applied).Elem()
 	for _, field := range reflect.VisibleFields(to.Type()) {
-		if from := reflect.ValueOf(own).FieldByName(field.Name); from.IsValid() {
+		if from := own.FieldByName(field.Name); from.IsValid() {
 			to.FieldByIndex(field.Index).Set(from.Convert(field.Type))
 		}
 	}
 	return applied
 }
 
-// Run serves Maelstrom's lin-kv workload with the Raft that makeRaft returns.
-func Run[Applied any, Node Raft](makeRaft func([]*Peer, int, *Persister, chan Applied) Node) {
+// start calls the Raft's Make, and returns a function that waits for its next apply message. It needs
+// reflection, because each solution has its own types.
+func (state *store) start(makeRaft reflect.Value, nodes []string) (Raft, func() ApplyMessage) {
+	signature := makeRaft.Type()
+	if signature.NumIn() != 4 || signature.NumOut() != 1 || signature.In(3).Kind() != reflect.Chan {
+		log.Fatalf("Make is a %v, but must take the peers, an index, a persister and a channel", signature)
+	}
+	peers := reflect.MakeSlice(signature.In(0), 0, len(nodes))
+	for _, node := range nodes {
+		end := reflect.New(signature.In(0).Elem().Elem())
+		nodeOfEnd[end.Interface()] = node
+		peers = reflect.Append(peers, end)
+	}
+	index := reflect.ValueOf(slices.Index(nodes, self)).Convert(signature.In(1))
+	saved := reflect.New(signature.In(2).Elem())
+	loadAndWatch(saved.Interface().(persister))
+	state.restore(saved.Interface().(persister).ReadSnapshot())
+	channel := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, signature.In(3).Elem()), 0)
+	_, usesSnapshots = signature.In(3).Elem().FieldByName("SnapshotValid")
+
+	// Make may apply messages before it returns.
+	made := make(chan Raft)
+	go func() { made <- makeRaft.Call([]reflect.Value{peers, index, saved, channel})[0].Interface().(Raft) }()
+	cases := []reflect.SelectCase{
+		{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(made)}, {Dir: reflect.SelectRecv, Chan: channel}}
+	var early []reflect.Value
+	chosen, received, _ := reflect.Select(cases)
+	for ; chosen != 0; chosen, received, _ = reflect.Select(cases) {
+		early = append(early, received)
+	}
+	return received.Interface().(Raft), func() ApplyMessage {
+		if len(early) == 0 {
+			own, isOpen := channel.Recv()
+			if !isOpen {
+				log.Fatal("the Raft has closed its apply channel")
+			}
+			return commonFields(own)
+		}
+		own := early[0]
+		early = early[1:]
+		return commonFields(own)
+	}
+}
+
+// Run serves Maelstrom's lin-kv workload. It takes the Raft's Make.
+func Run(makeRaft any) {
 	log.SetFlags(0)
 	var raft Raft
 	started := make(chan struct{})
-	start := func(request message) {
+	serve := func(request message) {
 		self = request.Destination
-		var peers []*Peer
-		for _, name := range request.Body.Nodes {
-			peers = append(peers, &Peer{name})
-		}
-		persister, channel := loadPersister(), make(chan Applied)
+		var next func() ApplyMessage
 		var state store
-		state.restore(persister.ReadSnapshot())
-		raft = makeRaft(peers, slices.Index(request.Body.Nodes, self), persister, channel)
+		raft, next = state.start(reflect.ValueOf(makeRaft), request.Body.Nodes)
 		close(started)
 		reply(request, body{Type: "init_ok"})
 		go watchLeadership(raft)
-		for own := range channel {
-			if applied := commonFields(own); applied.SnapshotValid {
+		for {
+			if applied := next(); applied.SnapshotValid {
 				state.applySnapshot(raft, applied)
 			} else if applied.CommandValid {
 				state.applyCommand(raft, applied.CommandIndex, applied.Command)
@@ -171,7 +222,7 @@ func Run[Applied any, Node Raft](makeRaft func([]*Peer, int, *Persister, chan Ap
 	}
 	receive(func(request message) {
 		if request.Body.Type == "init" {
-			start(request)
+			serve(request)
 			return
 		}
 		<-started

@@ -1,6 +1,6 @@
 // Package raft is yours: copy raft.go into this folder.
 package raft
 
-import "6.5840/harness"
+import tester "6.5840/tester1"
 
-type Persister = harness.Persister
+type Persister = tester.Persister
