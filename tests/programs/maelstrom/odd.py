@@ -69,7 +69,6 @@ def misbehave(message):
         while True:
             pass
     elif how == "ticks":
-        import time
         start = time.monotonic()
         for _ in range(40):
             time.sleep(0.001)
