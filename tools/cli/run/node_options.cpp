@@ -34,6 +34,17 @@ Exit run_with_chosen_program(const Target& target, ProgramOptions& arguments,
   return run_with_example_raft(target, action);
 }
 
+/// Makes --node-count stand for --nodes.
+void set_cluster_size(CLI::App& command, const std::string& count) {
+  CLI::Option* const nodes = command.get_option_no_throw("--nodes");
+  if (nodes == nullptr) return;
+  if (nodes->count() == 0) nodes->add_result(count)->run_callback();
+  const std::string& sizes = nodes->results().back();
+  if (sizes != count && sizes != count + ".." + count) {
+    throw CLI::ValidationError{"it contradicts --nodes"};
+  }
+}
+
 }  // namespace
 
 ActionMiddleware add_node_options(CLI::App& command) {
@@ -50,20 +61,11 @@ ActionMiddleware add_node_options(CLI::App& command) {
                                 "Test the unmodified Maelstrom lin-kv node that this shell command "
                                 "runs; see docs/test/YOUR_SYSTEM.md");
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->flag = "--maelstrom"; });
-  const auto set_cluster_size = [&command](const std::string& count) {
-    CLI::Option* const nodes = command.get_option_no_throw("--nodes");
-    if (nodes == nullptr) return;
-    if (nodes->count() == 0) nodes->add_result(count)->run_callback();
-    const std::string& sizes = nodes->results().back();
-    if (sizes != count && sizes != count + ".." + count) {
-      throw CLI::ValidationError{"it contradicts --nodes"};
-    }
-  };
   command
       .add_option("--node-count", arguments->node_count,
                   "For --maelstrom: use this many nodes, and name them from n0 as Maelstrom does")
       ->check(CLI::Range(1U, sim::kNodesMax))
-      ->each(set_cluster_size)
+      ->each([&command](const std::string& count) { set_cluster_size(command, count); })
       ->needs(maelstrom);
   auto* server =
       add_program("--server",
