@@ -166,7 +166,8 @@ swarm 0 1..8 'python3 odd.py disk'; never_says crashes=0
 restarts_a_node_with_a_disk
 swarm 0 1..8 'python3 odd.py file'; never_says crashes=0
 keeps_files
-swarm 0 1..3 'python3 odd.py unsynced_file'; says 'add --faults restarts'
+swarm 5 1..40 'python3 odd.py unsynced_file' --waive convergence
+swarm 0 1..3 'python3 odd.py log'; says crashes=0
 swarm 0 1..3 'echo >boot.log; sync boot.log; exec maelstrom_node'; says crashes=0
 
 carries_any_message

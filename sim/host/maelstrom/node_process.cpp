@@ -92,6 +92,7 @@ void NodeProcess::start(const NodeStart& start) {
   }
   link_ = shared.link;
   handle_ = ++shared.last_handle;
+  is_restart_ = start.is_restart;
   // After a restart, a program must not draw the same numbers again: it may use them as ids.
   const bool uses_image = !shared.loads_at_each_start && !start.is_restart;
   const u64 variant = start.node * kImagesPerNode + start.seed % kImagesPerNode;
@@ -120,6 +121,7 @@ sim::VirtualTime NodeProcess::take_turn(NodeRequest request) {
   error_output_ += response.error_output;
   has_synced_ = response.has_synced;
   if (response.has_written) launcher().has_written_files = true;
+  if (response.has_read && is_restart_) launcher().has_read_files_after_restart = true;
   // One thread's panic often ends a process only later, such as through a poisoned mutex.
   if (first_panic_.empty()) first_panic_ = sim::find_uncaught_error(error_output_);
   if (error_output_.size() > program::kStderrBytesMax) {

@@ -16,7 +16,9 @@ struct Launcher {
   bool has_node_n0 = false;  // The last node has that name.
   std::shared_ptr<supervisor::NodeLink> link{};
   u64 last_handle = 0;
-  bool has_written_files = false;  // in any run of this process
+  // In any run of this process:
+  bool has_written_files = false;
+  bool has_read_files_after_restart = false;
 };
 Launcher& launcher();
 
@@ -66,6 +68,7 @@ class NodeProcess {
   std::string output_;
   std::string error_output_;
   std::vector<std::string> first_panic_;
+  bool is_restart_ = false;
   bool has_synced_ = false;
 };
 

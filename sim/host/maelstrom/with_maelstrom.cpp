@@ -24,18 +24,18 @@
 namespace snowflk::host {
 namespace {
 
-/// Runs the program in a worker, because it may crash or hang.
+/// A node that never syncs also counts, if it reads its files again after a restart. One that only
+/// writes a log does not. Runs the program in a worker, because it may crash or hang.
 bool uses_its_disk(const AnyProtocol& program) {
   const auto result = sim::run_isolated([&] {
     sim::discard_stderr();
-    if (sim::writes_to_disk(*sim::with_maelstrom_faults(program, ""))) return "yes";
-    return maelstrom::launcher().has_written_files ? "unsynced" : "no";
+    const maelstrom::Launcher& launcher = maelstrom::launcher();
+    const AnyProtocol& code = *sim::with_maelstrom_faults(program, "restarts");
+    if (sim::writes_to_disk(code)) return "yes";
+    if (!launcher.has_written_files) return "no";
+    sim::write_and_restart(code);
+    return launcher.has_read_files_after_restart ? "yes" : "no";
   });
-  if (result && result->text == "unsynced") {
-    print_error(
-        "the nodes write files but sync none, so they are not restarted; if those files hold "
-        "their state, add --faults restarts");
-  }
   return result && result->text == "yes";
 }
 

@@ -64,6 +64,15 @@ class TimeScaleCalibration final : private scenario::Watcher {
     return has_written_;
   }
 
+  void restart_all() {
+    for (const NodeId node : run_.world.nodes()) {
+      run_.controls().crash(node, CrashKind::process);
+      if (!run_.run_scripted_events()) return;
+      run_.controls().restart(node);
+    }
+    std::ignore = run_.run_for(seconds(1));
+  }
+
  private:
   [[nodiscard]] Duration elapsed() const { return run_.world.now() - phase_start_; }
   [[nodiscard]] bool has_clients() const {
@@ -140,6 +149,13 @@ scenario::Scenario empty_scenario(const AnyProtocol& code, const Scope& scope) {
 bool writes_to_disk(const AnyProtocol& code) {
   const scenario::Scenario empty = empty_scenario(code, {});
   return TimeScaleCalibration{empty, scenario::run_options(empty, 1)}.writes_to_disk();
+}
+
+void write_and_restart(const AnyProtocol& code) {
+  const scenario::Scenario empty = empty_scenario(code, {});
+  TimeScaleCalibration calibration{empty, scenario::run_options(empty, 1)};
+  std::ignore = calibration.writes_to_disk();
+  calibration.restart_all();
 }
 
 MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& scope) {

@@ -16,6 +16,8 @@ MeasuredTimeScale calibrate_time_scale(const AnyProtocol& code, const Scope& sco
 
 /// Whether a node writes to its disk before a small cluster has answered its first write.
 bool writes_to_disk(const AnyProtocol& code);
+/// Runs such a cluster until then, and restarts all its nodes.
+void write_and_restart(const AnyProtocol& code);
 
 /// Scales the run length and the fault and workload timings. Network and disk latencies grow by at
 /// most `latency_factor_max`, because operations still in flight after healing delay recovery.

@@ -73,6 +73,9 @@ def misbehave(message):
         for _ in range(40):
             time.sleep(0.001)
         assert time.monotonic() - start < 40 * 0.017
+    elif how == "log":
+        with open("requests.log", "a") as log:
+            print(message, file=log)
     elif how == "stuck":
         import threading
         threading.Event().wait()
@@ -139,7 +142,7 @@ def execute_with_error(body):
 directory = os.open(".", os.O_RDONLY)
 if os.path.exists("data"):
     with open("data") as saved:
-        register.data.update(json.load(saved))
+        register.data.update(json.loads(saved.read() or "{}"))
 inputs = lines()
 for received in map(json.loads, inputs):
     if received["body"]["type"] == "init":

@@ -123,6 +123,7 @@ Result read_disk_file(Thread& thread, DiskFile& file, const UserBuffers& buffers
     buffers.write(done, machine.files.contents_of(inode).read(start + done,
                                                               std::min(kChunkBytes, size - done)));
   }
+  if (size != 0 && !inode.is_outside()) machine.files.activity.has_read = true;
   if (!offset) file.position += size;
   return static_cast<Result>(size);
 }

@@ -188,15 +188,17 @@ NodeResponse NodeMachine::take_turn(const NodeRequest& request) {
     wake_polling_threads(machine_);
   }
   run_until_idle(request.is_initialized ? kTurnTimeMax : kStartTimeMax);
-  if (!request.is_initialized) machine_.files.activity = {};
+  auto& activity = machine_.files.activity;
+  if (!request.is_initialized) activity.has_written = activity.has_synced = false;
   // The engine limits the messages of a node, and reports a loop that sends them.
   if (!output_->bytes.empty()) machine_.calls_paid_until = {};
   NodeResponse response{.status = status() == NodeStatus::waits ? status_of_threads() : status(),
                         .output = std::exchange(output_->bytes, {}),
                         .error_output = std::exchange(error_output_->bytes, {}),
                         .deadline = timeline_.next_time(),
-                        .has_written = machine_.files.activity.has_written,
-                        .has_synced = machine_.files.activity.has_synced};
+                        .has_written = activity.has_written,
+                        .has_synced = activity.has_synced,
+                        .has_read = activity.has_read};
   if (last_report_) {
     response.wait_status = static_cast<int>(last_report_->number);
     response.text = last_report_->text;

@@ -62,11 +62,12 @@ struct NodeResponse {
   // What it has done to files since it answered init. A start script may do more before that.
   bool has_written = false;
   bool has_synced = false;
+  bool has_read = false;  // from a file of its own, at any time
   int wait_status = 0;
   std::string text{};         // one line for each thread, the limit, or the files
   std::string stack_dumps{};  // what its language's runtime says about its threads
-  SNOWFLK_STATE(status, output, error_output, deadline, has_written, has_synced, wait_status, text,
-                stack_dumps);
+  SNOWFLK_STATE(status, output, error_output, deadline, has_written, has_synced, has_read,
+                wait_status, text, stack_dumps);
 };
 
 /// A running supervisor. The destructor ends its programs.

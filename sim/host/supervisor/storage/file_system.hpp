@@ -81,6 +81,7 @@ class FileSystem {
   struct Activity {
     bool has_written = false;
     bool has_synced = false;
+    bool has_read = false;  // from a file that a program has created
   };
   Activity activity;
 
