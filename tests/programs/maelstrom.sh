@@ -77,6 +77,12 @@ carries_any_message() {
   says a__b____
   says 'answers request 11 with "text"'
 }
+calls_n0_by_its_name() {
+  echo '{"story": "A request.", "script": [{"propose": ["GET", "1"], "to": "n0"}]}' >n0.json
+  exits 7 snowflk sim run n0.json --maelstrom 'python3 odd.py abort' --node-count 3 --verbose
+  says 'node 0 was killed'
+  never_says n3
+}
 explores() {
   green snowflk sim explore --priorities --budget-runs 5 --save none "${stay_up[@]}" \
     --maelstrom maelstrom_node
@@ -187,6 +193,7 @@ reports 0 ticks verdict=pass --time-scale 4s
 reports 0 wordy verdict=pass --time-scale 4s
 reports 3 text 'which is not a JSON object'
 reports 3 joined 'two messages share the line'; says 'xxx"}}{"src"'
+calls_n0_by_its_name
 reports 3 names 'with --node-count, the names begin with n0'
 reports 3 service "uses Maelstrom's seq-kv service"
 reports 3 stranger 'a node from n1 to n3'
@@ -195,7 +202,7 @@ reports 3 wrong_id 'the msg_id of its request'
 reports 3 disagree 'two steps disagree on `x`'
 swarm 4 1 'python3 odd.py silent' --nodes 3; says 'hold: node 3 has not answered init'
 swarm 4 1 'python3 odd.py no_newline'; says 'has printed no newline after'
-swarm 4 1 'python3 odd.py 1000'; says 'text "bad luck"'
+swarm 4 1 'python3 odd.py 1000'; says 'text "try later"'
 notices_a_changing_file
 
 refuses ./missing 'was not found'

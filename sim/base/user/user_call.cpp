@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim {
@@ -27,7 +28,8 @@ std::string input_line(const UserCall& call) {
     case UserCall::Kind::request: return fmt::format("request {}", call.number);
     case UserCall::Kind::message: break;
   }
-  return fmt::format("{} from node {}: {}", call.name, call.number,
+  return fmt::format("{} from node {}: {}", call.name,
+                     shown_number(NodeId{static_cast<u32>(call.number)}),
                      printable(call.bytes, kCallBytesShown));
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/exact_json.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
@@ -52,11 +53,7 @@ std::string envelope(const Json& source, std::string_view destination, const Jso
                      sim::dump_exact_json(source), sim::dump_exact_json(body));
 }
 
-/// Under --node-count, Maelstrom's names begin with n0. The last node gets that name, so that all
-/// others have the same name in their messages as in the story.
-std::string name_of_node(u32 node, u32 nodes) {
-  return fmt::format("n{}", launcher().has_node_n0 ? node % nodes : node);
-}
+bool has_n0() { return !sim::node_named_zero().nobody(); }
 
 class LinKvNode final : public sim::MaelstromProgram {
  public:
@@ -70,9 +67,8 @@ class LinKvNode final : public sim::MaelstromProgram {
                     .time_scale = Duration{start.time_scale.count()},
                     .files = files == start.stored.end() ? "" : files->second});
     Json node_ids = Json::array();
-    for (u32 node = 1; node <= nodes_; ++node) node_ids.push_back(name_of_node(node, nodes_));
-    if (launcher().has_node_n0) std::rotate(node_ids.begin(), node_ids.end() - 1, node_ids.end());
-    if (name() == "n0") host.show("n0", {});
+    for (u32 node = 1; node <= nodes_; ++node) node_ids.push_back(sim::node_name(NodeId{node}));
+    if (has_n0()) std::rotate(node_ids.begin(), node_ids.end() - 1, node_ids.end());
     queue_input(kInitClient,
                 {{"type", "init"}, {"msg_id", 1}, {"node_id", name()}, {"node_ids", node_ids}});
     run(host);
@@ -142,7 +138,7 @@ class LinKvNode final : public sim::MaelstromProgram {
   std::string stop(sim::Unsynced unsynced) override { return process_.stop(unsynced); }
 
  private:
-  [[nodiscard]] std::string name() const { return name_of_node(id_, nodes_); }
+  [[nodiscard]] std::string name() const { return sim::node_name(NodeId{id_}); }
 
   void queue_envelope(std::string_view message) {
     input_ += fmt::format("{{\"id\":{},{}\n", ++messages_received_, message.substr(1));
@@ -206,7 +202,7 @@ class LinKvNode final : public sim::MaelstromProgram {
     };
     const u64 node = destination == "n0" ? nodes_ : number_in_name(destination, 'n');
     if (1 <= node && node <= nodes_ &&
-        destination == name_of_node(static_cast<u32>(node), nodes_)) {
+        destination == sim::node_name(NodeId{static_cast<u32>(node)})) {
       return send_to(node);
     }
     if (const u64 client = number_in_name(destination, 'c');
@@ -226,7 +222,7 @@ class LinKvNode final : public sim::MaelstromProgram {
           "the store themselves",
           destination)};
     }
-    const u32 first = launcher().has_node_n0 ? 0 : 1;
+    const u32 first = has_n0() ? 0 : 1;
     program::throw_invalid_value(
         Json(destination), "\"dest\"",
         fmt::format("a node from n{} to n{}, a client or disk{}", first, first + nodes_ - 1,

@@ -13,7 +13,6 @@ namespace snowflk::host::maelstrom {
 struct Launcher {
   supervisor::NodeProgram program;
   bool loads_at_each_start = false;
-  bool has_node_n0 = false;  // The last node has that name.
   std::shared_ptr<supervisor::NodeLink> link{};
   u64 last_handle = 0;
   // In any run of this process:

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/base/user/user_frame.hpp"
@@ -98,11 +99,9 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
   const auto node_program = read_node_program(options);
   if (!node_program) return node_program.error();
   maelstrom::launcher() = {.program = *node_program,
-                           .loads_at_each_start = options.process_per_start,
-                           .has_node_n0 = options.node_count != 0};
+                           .loads_at_each_start = options.process_per_start};
+  sim::node_named_zero() = NodeId{options.node_count};
   if (options.node_count != 0) {
-    print_error(fmt::format("reports and scenarios count the nodes from 1, and call n0 node {}",
-                            options.node_count));
     words->insert(words->end(), {"--node-count", std::to_string(options.node_count)});
   }
   std::at_quick_exit([] { maelstrom::launcher().link.reset(); });  // Reaps a worker's programs.

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/report/page/event_text.hpp"
 
@@ -12,9 +13,7 @@ namespace snowflk::host {
 namespace {
 
 /// "n2", or "world" for an event that belongs to no node.
-std::string actor_name(NodeId node) {
-  return node.nobody() ? "world" : fmt::format("n{}", node.value);
-}
+std::string actor_name(NodeId node) { return node.nobody() ? "world" : sim::node_name(node); }
 
 /// Trace events as Chrome's tracing and Perfetto read them: a process for each node, a slice for
 /// each event, and a flow for each message.
@@ -125,7 +124,7 @@ class MermaidFile final : public RunFile {
   void begin(const LoadedScenario& loaded, u64 seed) override {
     buffer() += "sequenceDiagram\n";
     for (u32 id = 1; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
-      buffer() += fmt::format("  participant n{}\n", id);
+      buffer() += fmt::format("  participant {}\n", sim::node_name(NodeId{id}));
     }
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -134,10 +133,10 @@ class MermaidFile final : public RunFile {
     if (const auto* frame = std::get_if<sim::FrameDelivered>(&record.what)) {
       std::string title = sim::page::event_title(record);
       title.resize(title.rfind(" from "));
-      buffer() +=
-          fmt::format("  n{}->>n{}: {} {}\n", frame->from.value, record.node.value, title, text);
+      buffer() += fmt::format("  {}->>{}: {} {}\n", sim::node_name(frame->from),
+                              sim::node_name(record.node), title, text);
     } else if (!text.empty()) {
-      buffer() += fmt::format("  Note over n{}: {}\n", record.node.value, text);
+      buffer() += fmt::format("  Note over {}: {}\n", sim::node_name(record.node), text);
     }
     flush_if_full();
   }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/report/page/event_text.hpp"
 #include "sim/report/story/phrases.hpp"
@@ -132,10 +133,11 @@ class FinalStepCollector final : public sim::scenario::Watcher {
     if (counts_by_event.empty()) return {};
     std::map<u64, std::string> lines;
     const auto add_line = [&](u64 event, const DescribedStep& step, u64 count) {
-      lines.emplace(event,
-                    fmt::format("{:>11}  n{}  event {}: {}{}\n",
-                                sim::story::seconds_text(step.at.value), step.node.value, event,
-                                count == 1 ? "" : fmt::format("({} times) ", count), step.text));
+      lines.emplace(
+          event,
+          fmt::format("{:>11}  n{}  event {}: {}{}\n", sim::story::seconds_text(step.at.value),
+                      sim::shown_number(step.node), event,
+                      count == 1 ? "" : fmt::format("({} times) ", count), step.text));
     };
     for (const auto& [event, count] : counts_by_event) add_line(event, steps_.at(event), count);
     for (const u64 event : std::views::keys(counts_by_event)) {

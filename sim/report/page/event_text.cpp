@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/base/frame_inspection.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/engine/world/world.hpp"
@@ -147,7 +148,7 @@ std::string event_title(const StepRecord& record) {
     const auto kind = peek_kind(record.bytes);
     std::string_view name = kind ? name_of(*kind) : "?";
     if (const auto message = parse_user_message(record.bytes)) name = message->name;
-    return fmt::format("{} from n{}", name == "?" ? "message" : name, frame->from.value);
+    return fmt::format("{} from n{}", name == "?" ? "message" : name, shown_number(frame->from));
   }
   std::string title{std::visit([](const auto& what) { return what.kName; }, record.what)};
   std::ranges::replace(title, '_', ' ');

@@ -8,6 +8,7 @@
 #include "core/trace/json.hpp"
 #include "sim/base/history.hpp"
 #include "sim/base/record.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/report/story/actor.hpp"
 
 namespace snowflk::sim::page {
@@ -259,7 +260,9 @@ std::string PageData::pack(std::string_view header_fields, const PageNames& name
   trace::JsonWriter json{header_json};
   json.begin_object().member("format", "snowflk.page/1").member("events", events());
   json.member("nodes", node_rows_.size() - 1);
-  if (!lane_node_ids_.empty()) write_node_ids(json, lane_node_ids_);
+  std::vector<NodeId> ids = lane_node_ids_;
+  for (NodeId id{1}; id <= node_named_zero(); ++id.value) ids.push_back(NodeId{shown_number(id)});
+  if (!ids.empty()) write_node_ids(json, ids);
   if (!header_fields.empty()) (header_json += ',') += header_fields;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);

@@ -7,6 +7,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/options.hpp"
+#include "sim/base/text/node_names.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -90,8 +91,8 @@ void EventSummary::flush_fault_counter(FaultCounter& faults, std::string_view si
   std::string text = faults.count == 1
                          ? fmt::format("{}:", singular)
                          : fmt::format("{}, {} times in total:", plural, faults.count);
-  for (u32 bit = 0; bit < kNodesMax; ++bit) {
-    if ((faults.nodes >> bit & 1) != 0) text += fmt::format(" n{}", bit + 1);
+  for (u32 bit = 0; bit < kHostsMax; ++bit) {
+    if ((faults.nodes >> bit & 1) != 0) text += ' ' + node_name(NodeId{bit + 1});
   }
   lines.push_back({.at = faults.span.last, .actor = Actor{}, .text = std::move(text)});
   faults = FaultCounter{};

@@ -11,6 +11,7 @@
 #include "core/trace/text.hpp"
 #include "sim/base/step_view.hpp"
 #include "sim/base/text/command_text.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/raft_text.hpp"
 #include "sim/engine/nodes/sim_node.hpp"
 #include "sim/report/story/actor.hpp"
@@ -279,7 +280,7 @@ std::string describe_link_change(const LinksChanged& links) {
 std::string describe_partition(const ClusterSplit& split) {
   std::string side;
   for (u32 bit = 0; bit < 32; ++bit) {
-    if ((split.side >> bit & 1) != 0) side += fmt::format(" n{}", bit + 1);
+    if ((split.side >> bit & 1) != 0) side += ' ' + n(NodeId{bit + 1});
   }
   return fmt::format("the network is partitioned:{} on one side", side);
 }
@@ -339,7 +340,7 @@ std::string describe_disk_error(const DiskOpFinished& op) {
 
 }  // namespace
 
-std::string n(NodeId node) { return fmt::format("n{}", node.value); }
+std::string n(NodeId node) { return node_name(node); }
 
 std::string seconds_text(i64 nanoseconds) {
   return fmt::format("{}.{:06}", nanoseconds / 1'000'000'000, nanoseconds % 1'000'000'000 / 1'000);

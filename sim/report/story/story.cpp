@@ -7,6 +7,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/step_view.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/raft_text.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/report/story/actor.hpp"
@@ -45,7 +46,7 @@ std::string describe_received_message(const StepRecord& record, const Actor& act
   if (frame == nullptr || !record.stepped) return {};
   const auto fields = actor.source->describe_message(record.bytes);
   if (!fields) return {};
-  return fmt::format("gets {} from n{}{}{}", frame_name(record.bytes), frame->from.value,
+  return fmt::format("gets {} from n{}{}{}", frame_name(record.bytes), shown_number(frame->from),
                      fields->empty() ? "" : ": ", *fields);
 }
 
@@ -261,7 +262,7 @@ void Story::print(VirtualTime at, const Actor& actor, const StoryLine& story_lin
   std::string role;
   std::string term;
   if (!actor.node.nobody()) {
-    node = fmt::format("n{}", actor.node.value);
+    node = n(actor.node);
     role = actor.label.empty() ? name_of(actor.standing) : actor.label;
     if (actor.standing >= DisplayRole::follower) term = fmt::format("{}", actor.term.value);
   }

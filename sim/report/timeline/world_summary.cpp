@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/engine/world/state.hpp"
 #include "sim/report/story/actor.hpp"
 
@@ -78,13 +79,14 @@ NodeSummary summarize_node(const World& world, NodeId id) {
 
 std::string message_text(const Message& message) {
   if (message.lost) return {};
-  return fmt::format("{} n{} -> n{}{}", frame_name(message.bytes), message.from.value,
-                     message.to.value, message.damaged ? ", damaged" : "");
+  return fmt::format("{} n{} -> n{}{}", frame_name(message.bytes), shown_number(message.from),
+                     shown_number(message.to), message.damaged ? ", damaged" : "");
 }
 
 /// Describes a scheduled message, request, reply or node start. Returns "" for other events.
 std::string text_of(const World& world, const ScheduledEvent& pending) {
-  if (pending.kind == EventKind::boot) return fmt::format("start of n{}", pending.node);
+  if (pending.kind == EventKind::boot)
+    return fmt::format("start of n{}", shown_number(NodeId{pending.node}));
   if (pending.kind == EventKind::datagram) {
     return message_text(world.links().network().message(pending.argument));
   }
@@ -130,7 +132,8 @@ WorldSummary summarize_world(const World& world) {
   for (const HeldMessage& held : world.links().holds().messages()) {
     summary.in_flight.push_back(InFlightItem{
         .due = kEndOfTime,
-        .what = fmt::format("{} n{} -> n{}", held.kind, held.from.value, held.to.value),
+        .what =
+            fmt::format("{} n{} -> n{}", held.kind, shown_number(held.from), shown_number(held.to)),
         .cause = held.cause});
   }
   for (const ScheduledEvent& pending : world.schedule().events_in_order()) {

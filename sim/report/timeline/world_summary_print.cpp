@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/report/story/phrases.hpp"
 #include "sim/report/timeline/world_summary.hpp"
@@ -14,7 +15,7 @@ namespace {
 constexpr int kInFlightShownMax = 24;
 constexpr int kClientsShownMax = 12;
 
-std::string name_of(NodeId node) { return node.nobody() ? "-" : fmt::format("n{}", node.value); }
+std::string name_of(NodeId node) { return node.nobody() ? "-" : node_name(node); }
 
 using story::seconds_text;
 
@@ -100,7 +101,7 @@ std::string print(const WorldSummary& summary) {
   append_nodes(out, summary);
   if (!summary.links.empty()) out += "links that are cut or jammed\n";
   for (const LinkSummary& link : summary.links) {
-    out += fmt::format("  n{} -> n{} {}", link.from.value, link.to.value, link.state);
+    out += fmt::format("  {} -> {} {}", node_name(link.from), node_name(link.to), link.state);
     out += link.held == 0 ? "\n" : fmt::format(", messages queued: {}\n", link.held);
   }
   append_in_flight(out, summary);

@@ -8,6 +8,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/quantity.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/step.hpp"
 #include "sim/scenario/syntax/reference.hpp"
@@ -55,7 +56,8 @@ std::string nodes_text(const Step& step, const std::vector<NodeRef>& nodes) {
   if (step.all_nodes) return json_text(kAllNodes);
   std::vector<std::string> items;
   for (const NodeRef& node : nodes) {
-    items.push_back(node.number != 0 ? fmt::format("{}", node.number) : json_text(node.name));
+    const bool is_number = shown_number(NodeId{node.number}) != 0;
+    items.push_back(is_number ? print(node) : json_text(print(node)));
   }
   return format_item_or_list(items);
 }
@@ -182,7 +184,9 @@ std::optional<ParseError> validate_step_arguments(const StepParseContext& text) 
 
 void resolve_node_id(NodeRef& ref, const Names& names) {
   if (std::ranges::count(names.node_names, ref.name) != 0) return;
-  if (const auto number = parse_node_id(ref.name)) ref = NodeRef{.number = *number, .name = {}};
+  if (const auto number = parse_node_id(ref.name)) {
+    ref = NodeRef{.number = node_shown_as(*number).value, .name = {}};
+  }
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/assert.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/scenario/run/expected_value.hpp"
 #include "sim/scenario/step.hpp"
 #include "sim/scenario/syntax/reference.hpp"
@@ -359,7 +360,7 @@ NodeId Bindings::node(const NodeRef& reference) const {
   if (reference.name == kLeaderName) return current_leader_;
   const auto number = parse_node_id(reference.name);
   SNOWFLK_ASSERT(number.has_value());
-  return NodeId{*number};
+  return node_shown_as(*number);
 }
 
 OperationId Bindings::reply(std::string_view name) const {
@@ -371,8 +372,8 @@ OperationId Bindings::reply(std::string_view name) const {
 std::string Bindings::print(NodeId node) const {
   const auto latest = nodes_ | std::views::reverse;
   const auto found = std::ranges::find(latest, node, &decltype(nodes_)::value_type::second);
-  const bool named = found != latest.end() && found->first != fmt::format("n{}", node.value);
-  return named ? fmt::format("n{} ({})", node.value, found->first) : fmt::format("n{}", node.value);
+  const bool named = found != latest.end() && found->first != node_name(node);
+  return named ? fmt::format("{} ({})", node_name(node), found->first) : node_name(node);
 }
 
 std::string_view role_of(const World& world, NodeId node) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim::scenario {
@@ -21,7 +22,7 @@ std::optional<Violation> compare_repeated_runs(const RunResult& first, const Run
     }
     Violation found = nondeterministic_output(*first_call, *second_call);
     found.sentence = fmt::format("in two runs of seed {}, node {} {}", first.seed,
-                                 first_call->node.value, found.sentence);
+                                 shown_number(first_call->node), found.sentence);
     return found;
   }
   if (first.state == second.state) return std::nullopt;

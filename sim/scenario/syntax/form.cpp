@@ -12,6 +12,7 @@
 #include "core/base/nearest.hpp"
 #include "core/io/disk.hpp"
 #include "sim/base/text/json_bytes.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/syntax/values.hpp"
@@ -272,7 +273,8 @@ std::string key_hint(const ObjectSchema& form, std::string_view word) {
 std::optional<std::string> validate_node_ref(std::string_view text, const Names& names) {
   if (std::ranges::find(names.node_names, text) != names.node_names.end()) return std::nullopt;
   if (const auto number = parse_node_id(text)) {
-    if (*number >= 1 && *number <= names.nodes) return std::nullopt;
+    const bool is_n0 = text == "n0" && !node_named_zero().nobody();
+    if (is_n0 || (*number >= 1 && *number <= names.nodes)) return std::nullopt;
     return fmt::format("there is no node {}: nodes are 1 to {}", *number, names.nodes);
   }
   if (text == kLeaderName) {

@@ -12,11 +12,13 @@
 #include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
 #include "sim/base/text/json_bytes.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 
 namespace snowflk::sim::scenario {
 
 std::string print(const NodeRef& node) {
+  if (node.number != 0 && shown_number(NodeId{node.number}) == 0) return "n0";
   return node.number != 0 || node.name.empty() ? fmt::format("{}", node.number) : node.name;
 }
 

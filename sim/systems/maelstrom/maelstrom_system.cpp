@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/property_spec.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
@@ -113,7 +114,7 @@ void MaelstromNode::check_send_rate(World& world, const node::Effects& effects) 
       "message_storm",
       fmt::format("node {} floods the network with {}: within a second, it has sent over {} "
                   "messages more than it has received (at {})",
-                  options().self.value, frame_name(effects.sends[0].frame), kExcessSendsMax,
+                  shown_number(options().self), frame_name(effects.sends[0].frame), kExcessSendsMax,
                   text_of(Instant{world.now().value})));
   storm.details = format_stderr_tail(captured_output());
   world.report(storm);
@@ -143,7 +144,7 @@ class MaelstromChecks final : public StoreChecks {
     Violation violation =
         violation_of("no_exception",
                      fmt::format("an uncaught error ended a thread or task of node {}: {} (at {})",
-                                 view.node.value, error[0], text_of(view.at)));
+                                 shown_number(view.node), error[0], text_of(view.at)));
     violation.details = format_stderr_tail(output);
     record_finding(std::move(violation));
   }
@@ -153,10 +154,10 @@ void add_thread_states(const World& world, Violation& violation) {
   std::string text;
   for (const Host& host : world.supervisor().hosts()) {
     for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
-      text += fmt::format("  n{}: {}\n", host.id.value, line);
+      text += fmt::format("  n{}: {}\n", shown_number(host.id), line);
       // The refusals that the sentence counts were then the simulator's own.
       if (line.starts_with(kNoInitReply)) {
-        violation.sentence = fmt::format("node {} {}", host.id.value, line);
+        violation.sentence = fmt::format("node {} {}", shown_number(host.id), line);
       }
     }
   }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/base/user/watchdog.hpp"
@@ -94,8 +95,8 @@ void UserNode::after_step(World& world, const node::Effects& effects) {
                                        frame_name(effects.sends[0].frame), kScheduledEventsMax));
   }
   if (!finding) return;
-  finding->sentence = fmt::format("node {} {} (at {})", options().self.value, finding->sentence,
-                                  text_of(Instant{world.now().value}));
+  finding->sentence = fmt::format("node {} {} (at {})", shown_number(options().self),
+                                  finding->sentence, text_of(Instant{world.now().value}));
   world.report(*finding);
 }
 

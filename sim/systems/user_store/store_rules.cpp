@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/command_text.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/systems/user_store/store_observed_state.hpp"
@@ -67,7 +68,7 @@ Finding StoreRules::observe(const StepView& view, const StoreObservedState& obse
     if (!is_new) view.mark_property_checked("agreement");
     if (first->second.value == action.value) continue;
     const auto describe_call = [](const AgreeCall& agree_call) {
-      return fmt::format("node {} says {} (event {}, at {})", agree_call.node.value,
+      return fmt::format("node {} says {} (event {}, at {})", shown_number(agree_call.node),
                          printable(agree_call.value, kValueBytesShown), agree_call.event,
                          text_of(agree_call.at));
     };

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 
@@ -209,7 +210,8 @@ std::optional<stores::Request> StoreServer::close_request(u64 id, const std::str
              first != write_answers_.end() && (first->second == "true") != (answer == "true")) {
     observed_state_.conflicting_answers =
         fmt::format("node {} answers request {}, a write, with {} and later with {}",
-                    host_.settings().id, id, first->second, printable(answer, kStoreNameBytesMax));
+                    shown_number(NodeId{host_.settings().id}), id, first->second,
+                    printable(answer, kStoreNameBytesMax));
   }
   return pending_request ? std::optional{std::move(pending_request.mapped())} : std::nullopt;
 }

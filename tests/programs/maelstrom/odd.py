@@ -135,8 +135,8 @@ def misbehave(message):
 def execute_with_error(body):
     """Executes a write, but reports the error code of the argument."""
     answer = register.execute(body)
-    is_unlucky = body.get("value", 1) % 3 == 0 or how == "1000"
-    return {"type": "error", "code": int(how), "text": "bad luck"} if is_unlucky else answer
+    gets_error = body.get("value", 1) % 3 == 0 or how == "1000"
+    return {"type": "error", "code": int(how), "text": "try later"} if gets_error else answer
 
 
 directory = os.open(".", os.O_RDONLY)

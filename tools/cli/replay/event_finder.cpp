@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/node_names.hpp"
 #include "sim/report/page/event_text.hpp"
 #include "tools/cli/base/ascii_case.hpp"
 
@@ -21,7 +22,8 @@ struct EventFinder final : sim::scenario::Watcher {
 
   void event(const sim::World& world, const sim::StepRecord& record) override {
     number += 1;
-    std::string line = record.node.nobody() ? "" : fmt::format("n{} ", record.node.value);
+    std::string line =
+        record.node.nobody() ? "" : fmt::format("n{} ", sim::shown_number(record.node));
     line += sim::page::event_title(record);
     if (const std::string text = sim::page::event_text(world, record); !text.empty()) {
       line += ": " + text;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/base/text/node_names.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/engine/world/state.hpp"
 #include "sim/host/base/crash_guard.hpp"
@@ -80,7 +81,7 @@ std::string inspect_programs(sim::World& world, const ReplayArguments& replay_op
     for (const NodeId node : world.nodes()) {
       for (const std::string& line :
            sim::printable_lines(world.cosimulation()->inspect(world, node, what, directory))) {
-        text += fmt::format("n{}: {}\n", node.value, line);
+        text += fmt::format("{}: {}\n", sim::node_name(node), line);
       }
     }
   };
