@@ -25,7 +25,7 @@ endif()
 # what reads past runs.
 snowflk_take(other_sources sim_sources search report/play report/timeline report/chain/read
   report/page/history base/text/exact_json.cpp checkers/history/read scenario/file/schema
-  workload/swarm/chosen_world.cpp systems/maelstrom systems/server)
+  workload/swarm/chosen_world.cpp workload/maelstrom systems/maelstrom systems/server)
 add_library(snowflk_sim_run OBJECT ${sim_sources} ${worker_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
 foreach(target snowflk_sim snowflk_sim_run)
@@ -41,6 +41,7 @@ snowflk_join(snowflk_sim_run checks checkers scenario systems/raft systems/core_
 snowflk_join(snowflk_sim_run world EXCEPT ${cold} engine/world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
 snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} search/hunt systems/maelstrom)
+snowflk_join(snowflk_sim workloads ${cold_with_sanitizers} workload/maelstrom)
 snowflk_join(snowflk_sim server COLD systems/server)
 snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search checkers base)
 snowflk_join(snowflk_sim readers COLD)

@@ -188,7 +188,9 @@ std::optional<std::string> validate_starting_log(const StartingLog& start, u32 n
 
 std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.nodes < 1) return "the cluster needs at least one node";
-  if (options.nodes > kNodesMax) return "there are more than 9 nodes";
+  if (const u32 nodes_max = options.system->traits.nodes_max; options.nodes > nodes_max) {
+    return "there are more than " + std::to_string(nodes_max) + " nodes";
+  }
   if (options.chaos < Duration{0}) return "the duration of the fault phase is negative";
   if (options.converge_within <= Duration{0}) return "converge_within is 0 or negative";
   if (options.clock.drift_ppm_max > 50'000) return "clocks drift by more than 5 %";

@@ -29,6 +29,9 @@ class Type;
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
+/// The engine's own limit, which a system without Raft may use (SystemTraits::nodes_max). A set of
+/// nodes is a mask of 32 bits.
+inline constexpr u32 kHostsMax = 31;
 
 /// A message in the tail of the latencies takes this many times as long.
 inline constexpr i64 kTailLatencyFactor = 100;
@@ -52,6 +55,7 @@ struct NetworkOptions {
   Duration late_answer_delay = milliseconds(200);
   u32 forged_message_ppm = 0;
   bool isolated_get_duplicates = false;
+  bool has_uniform_delay = false;  // Internal: from 0 to twice `delay_mean`, instead of geometric.
   static constexpr auto fields() {
     return field_list(
         Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peer messages that are lost"},
@@ -377,7 +381,7 @@ struct WorldOptions {
   const AnyProtocol* user_code = nullptr;  // the user's Raft or store that the system runs
   Scope scope;                             // not serialized
   u64 seed = 1;
-  u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
+  u32 nodes = 3;                           // their ids are 1 to nodes
   Duration chaos = seconds(10);            // length of the fault phase
   Duration converge_within = seconds(30);  // measured from the end of the fault phase
   NetworkOptions network;

@@ -199,6 +199,32 @@ inline constexpr auto kProperties = [] {
     {"agreement", PropertyGroup::in_memory_nodes, "safety",
      "All nodes of a user's store that call `agree` with the same name pass the same value.",
      {PropertyFamily::user_store, 10}, {17}},
+    {"echo", PropertyGroup::maelstrom, "safety",
+     "The reply to an `echo` request repeats its text.", {}, {26}},
+    {"unique_ids", PropertyGroup::maelstrom, "safety",
+     "No two `generate` requests get the same id.", {}, {27}},
+    {"set_contents", PropertyGroup::maelstrom, "safety",
+     "In the end every node has every acknowledged element, and no read returns an element that "
+     "no client has sent. This is checked for `broadcast` and `g-set`.", {}, {28}},
+    {"counter_bounds", PropertyGroup::maelstrom, "safety",
+     "Each read of a counter is within the sums that the additions so far allow, and each final "
+     "read is the sum of all acknowledged additions and some of the unanswered ones.", {}, {29}},
+    {"kafka_log", PropertyGroup::maelstrom, "safety",
+     "Each offset of a key has one message, each acknowledged message has one offset and is never "
+     "lost, and a poll returns the messages from the requested offset on, in order and without a "
+     "gap.", {}, {30}},
+    {"committed_offsets", PropertyGroup::maelstrom, "safety",
+     "A committed offset is one that a client has committed for that key, and in the end every "
+     "node reports a commit that no later one has replaced.", {}, {31}},
+    {"isolation", PropertyGroup::maelstrom, "safety",
+     "The transactions have no anomaly that the model of `--consistency-models` forbids.",
+     {}, {32}},
+    {"replicas_agree", PropertyGroup::maelstrom, "safety",
+     "Once the faults and the clients have stopped, all nodes return the same values within 10 s, "
+     "and these include the acknowledged writes.", {}, {33}},
+    {"availability", PropertyGroup::maelstrom, "liveness",
+     "The share of requests that succeed is at least that of `--availability`, and every `echo` "
+     "is answered.", {}, {34}},
     {"server_exit", PropertyGroup::clients, "safety",
      "A server neither exits nor crashes by itself. It may after a disk error or on a full disk, "
      "and is then started again. This is checked with `--server`.",

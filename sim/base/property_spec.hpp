@@ -36,10 +36,18 @@ enum class PropertyFamily : u8 {
 };
 
 /// The section of the reference manual that lists a property.
-enum class PropertyGroup : u8 { raft, in_memory_nodes, storage, clients, after_faults, simulator };
-inline constexpr auto kPropertyGroupTitles =
-    std::to_array<std::string_view>({"Raft", "In-memory nodes", "Storage and state", "Clients",
-                                     "After the faults", "Scenarios and the simulator"});
+enum class PropertyGroup : u8 {
+  raft,
+  in_memory_nodes,
+  storage,
+  clients,
+  maelstrom,
+  after_faults,
+  simulator
+};
+inline constexpr auto kPropertyGroupTitles = std::to_array<std::string_view>(
+    {"Raft", "In-memory nodes", "Storage and state", "Clients", "Maelstrom's workloads",
+     "After the faults", "Scenarios and the simulator"});
 
 struct PropertySpec {
   /// Set for properties that each run reports as checked or skipped.

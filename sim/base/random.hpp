@@ -47,6 +47,8 @@ enum class Stream : u8 {
   swarm_beyond_fault_model = 52,
   swarm_protocol = 66,
   swarm_server = 67,
+  swarm_maelstrom = 68,
+  services = 69,             // per node
   swarm_option_ranges = 93,  // per option
   settings = 94,             // per start of a node
   hunt = 95,

@@ -55,8 +55,7 @@ class NodeFactory : public Polymorphic {
  public:
   [[nodiscard]] virtual std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                            NodeId id) const = 0;
-  /// Null unless the nodes run in a simulator of their own. If they do, the clients and the faults
-  /// wait for World::begin().
+  /// Null unless the nodes run in a simulator of their own.
   [[nodiscard]] virtual std::unique_ptr<Cosimulation> make_cosimulation(
       const WorldOptions& options) const;
   /// Writes the files that the node has when the world begins.
@@ -168,7 +167,7 @@ class Checking : public Polymorphic {
   [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
   /// The operations that the HTML report highlights.
   [[nodiscard]] virtual std::vector<OperationId> highlighted_operations(
-      const History& /*history*/) const {
+      const World& /*world*/) const {
     return {};
   }
   /// The lines that follow a violation's message.
@@ -217,24 +216,31 @@ struct SystemTraits {
   std::vector<PropertyFamily> property_families{};  // besides PropertyFamily::any
   /// The options without effect, which run summaries omit, by the names shown there.
   std::vector<std::string_view> ignored_options{};
+  u32 nodes_max = kNodesMax;
+  /// Clients and random faults wait until ScriptRules::prepare_script() calls World::begin().
+  bool has_set_up_phase = false;
   bool replicates_user_types = false;
   bool starts_clocks_at_zero = false;  // Nodes can derive a wall clock from the monotonic one.
   bool uses_peer_connections = false;  // Nodes have connections to each other, besides datagrams.
   bool has_client_latency = true;      // Requests and replies are delayed like peer messages.
   bool routes_writes_to_leaders = false;  // The nodes do not forward writes.
-  bool needs_integers = false;            // All keys and values must be integers.
+  bool has_own_commands = false;  // They are not Redis commands, and need not be replicated.
+  bool needs_integers = false;    // All keys and values must be integers.
   bool reports_election_timeouts = true;  // The simulator can tell that an election timer fired.
   /// An `expect` for shrunk schedules that every correct system meets, as JSON; it may be empty.
   std::string_view default_expectation_json = R"({"leaders_per_term_max": 1})";
   std::string nondeterminism_hint{};  // ends the message about two runs that differ
   std::string_view bisect_caveat{};   // why `sim bisect` may miss a difference
   std::string_view replay_caveat{};   // a line on why a replay of the same code can differ
+  std::string command_options{};      // They define the system, so a saved scenario names them.
 };
 
 /// Parameters of the hunt and the shrinker. They affect their speed and yield, but no verdict.
 struct SearchTuning {
   bool has_option_profiles = false;  // WorldRules::apply_profile() has an effect.
-  bool prefers_new_seeds = false;    // Set if coverage guides the search poorly.
+  u32 last_hunt_seed = 0;  // If not 0, a hunt without a failure ends with it, whatever its budget.
+  bool has_mutable_worlds = true;  // If not, a hunt runs only new seeds.
+  bool prefers_new_seeds = false;  // Set if coverage guides the search poorly.
   u32 runs_per_determinism_check = 64;
   bool reruns_failures = false;           // Rerun each failure, to rule out nondeterminism.
   u32 search_crash_probe_budget_ppm = 0;  // NodeSettings::crash_probe_budget_ppm in a hunt

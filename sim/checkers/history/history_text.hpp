@@ -60,10 +60,16 @@ struct InputWarning {
   u64 count = 1;
 };
 
+namespace maelstrom {
+struct WorkloadSpec;
+}
+
 struct ReadDiagnostics {
-  SkippedLines skipped;
-  std::vector<InputWarning> warnings;  // at most one of each kind
-  bool has_all_times = true;           // every invocation and every `ok` has a time
+  /// Set by the caller if the events are not those of a store, but of this workload.
+  const maelstrom::WorkloadSpec* workload = nullptr;
+  SkippedLines skipped{};
+  std::vector<InputWarning> warnings{};  // at most one of each kind
+  bool has_all_times = true;             // every invocation and every `ok` has a time
   /// An `ok` has an earlier time than an event above it, so the times order more operations than
   /// the lines do.
   bool has_late_completion = false;

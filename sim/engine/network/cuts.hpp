@@ -49,8 +49,8 @@ class Cuts {
   void open(NodeId from, NodeId to) {
     std::vector<ActiveCut> single_link_cuts;
     for (const ActiveCut& active : cuts_) {
-      for (u32 a = 0; a < kNodesMax; ++a) {
-        for (u32 b = 0; b < kNodesMax; ++b) {
+      for (u32 a = 0; a < kHostsMax; ++a) {
+        for (u32 b = 0; b < kHostsMax; ++b) {
           const bool covers_forward =
               (active.cut.from >> a & 1) != 0 && (active.cut.to >> b & 1) != 0;
           const bool covers_reverse = active.cut.both_ways && (active.cut.from >> b & 1) != 0 &&
@@ -113,7 +113,7 @@ class Cuts {
 
 /// An ordering of nodes, stored in the first `count` elements of `ids`.
 struct NodeOrder {
-  std::array<u8, kNodesMax> ids{};
+  std::array<u8, kHostsMax> ids{};
   u32 count = 0;
   SNOWFLK_STATE(ids, count);
   [[nodiscard]] std::span<const u8> all() const { return std::span{ids}.first(count); }

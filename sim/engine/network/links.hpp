@@ -63,6 +63,7 @@ class Links {
 
   /// Disables message faults and bandwidth limits, and caps the delays.
   void disable_message_faults(NetworkOptions options);
+  void set_datagram_options(const NetworkOptions& options) { network_.set_options(options); }
   /// From now on, all messages are fast and have no random delay.
   void minimize_latency();
 

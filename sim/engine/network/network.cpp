@@ -148,7 +148,7 @@ std::optional<Duration> Network::transmission_time(Link& link, VirtualTime now, 
 }
 
 VirtualTime Network::draw_arrival_time(Link& link, VirtualTime departure) {
-  const Duration delay = geometric(link.delay, options_.delay_mean);
+  const Duration delay = draw_delay(link.delay, options_);
   const VirtualTime earliest = departure + options_.delay_min;
   // A very late datagram does not delay those behind it.
   if (chance_ppm(link.delay, options_.tail_ppm)) {

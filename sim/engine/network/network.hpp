@@ -15,6 +15,7 @@
 #include "core/io/boundary.hpp"
 #include "sim/base/forged_messages.hpp"
 #include "sim/base/options.hpp"
+#include "sim/base/random.hpp"
 #include "sim/base/record.hpp"
 #include "sim/base/time/schedule.hpp"
 #include "sim/base/time/slots.hpp"
@@ -48,6 +49,12 @@ struct Message {
 
 /// The hash that represents a frame in the run's digest. The key is "frame" in ASCII.
 inline u64 frame_hash(Bytes frame) { return hash64(frame, 0x6672616d65); }
+
+/// The random part of a message's delay.
+inline Duration draw_delay(Prng& prng, const NetworkOptions& options) {
+  return options.has_uniform_delay ? prng.between(Duration{0}, options.delay_mean * 2)
+                                   : geometric(prng, options.delay_mean);
+}
 
 struct NetworkCounters {
   u64 sent = 0;

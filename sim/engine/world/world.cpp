@@ -38,13 +38,19 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
   return hosts;
 }
 
+/// A cluster that is too large for Raft has no members, and its clients avoid no node.
+raft::Configuration initial_configuration(const WorldOptions& options) {
+  return raft::Configuration{options.nodes <= kNodesMax ? initial_members(options)
+                                                        : std::vector<NodeId>{}};
+}
+
 }  // namespace
 
 World::World(const WorldOptions& options)
     : options_(options),
       schedule_(options.seed),
       supervisor_(new_hosts(options)),
-      membership_(raft::Configuration{initial_members(options)}),
+      membership_(initial_configuration(options)),
       links_(options),
       clients_(options),
       faults_(options.seed, options.nodes, options.faults, *options.system),
@@ -55,7 +61,7 @@ World::World(const WorldOptions& options)
     schedule_.push(ScheduledEvent{.at = now(), .node = id, .kind = EventKind::boot});
   }
   clients_.set_avoided_nodes(membership_.non_member_mask(supervisor_.hosts()));
-  if (cosimulation() == nullptr) begin();
+  if (!system().traits.has_set_up_phase) begin();
 }
 
 void World::begin() {

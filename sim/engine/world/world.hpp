@@ -57,7 +57,7 @@ class World {
 
   // ---- Stepping ------------------------------------------------------------------------------
 
-  /// Starts the clients and the random faults. Only a world with a cosimulation needs this call.
+  /// Starts the clients and the random faults. See SystemTraits::has_set_up_phase.
   void begin();
   /// Runs the next event that is due by `limit`. If there is none, advances `now()` to `limit` and
   /// returns nullopt. The record is valid until the next non-const call. Always pass a limit if

@@ -92,6 +92,15 @@ sim::hunt::HuntStatistics run_hunt(SearchDriver& driver, const sim::hunt::HuntTa
   };
   // Only a hunt without a time limit is repeatable, and needs digests.
   hunt(make_executor(driver, hunt_target, !budget, status), options, hunt_stats);
+  const u32 last_seed = sim::system_of(hunt_target.user_code).tuning.last_hunt_seed;
+  if (last_seed != 0 && hunt_stats.failures.empty() && hunt_stats.runs != 0 &&
+      !driver.interrupted()) {
+    const auto last_status = [] { return std::string{"running the test at its full length"}; };
+    driver.run_without_budget([&] {
+      run_last_seed(make_executor(driver, hunt_target, false, last_status), last_seed, hunt_stats);
+    });
+    checkpoint();
+  }
   driver.clear_status();
   return hunt_stats;
 }

@@ -104,6 +104,7 @@ void NodeProcess::start(const NodeStart& start) {
        .node = start.node,
        .load_seed = mix64(uses_image ? variant : start.seed),
        .uses_image = uses_image,
+       .has_plain_timing = start.has_plain_timing,
        .polling_pause = std::clamp(start.time_scale / 24, milliseconds(16), milliseconds(160))});
 }
 

@@ -31,6 +31,7 @@ struct NodeStart {
   u64 seed = 0;
   Duration time_scale{};
   std::string files{};  // from stop()
+  bool has_plain_timing = false;
 };
 
 /// All functions throw NodeFailure if the node exits, hangs or reaches a limit of the supervisor.

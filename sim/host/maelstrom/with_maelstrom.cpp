@@ -15,8 +15,9 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/base/user_code.hpp"
-#include "sim/host/maelstrom/lin_kv_node.hpp"
 #include "sim/host/maelstrom/node_process.hpp"
+#include "sim/host/maelstrom/program_node.hpp"
+#include "sim/host/node/test_arguments.hpp"
 #include "sim/host/server/program_environment.hpp"
 #include "sim/systems/maelstrom/maelstrom_faults.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
@@ -45,11 +46,14 @@ std::string chosen_faults(const AnyProtocol& program, const ProgramOptions& opti
   const auto is_removed = [&](std::string_view name) {
     return std::ranges::count(options.removed_faults, name) != 0;
   };
+  const auto is_default = [&](std::string_view name) {
+    return !sim::maelstrom::current_test() && (name == "pauses" || name == "crashes" ||
+                                               (name == "restarts" && uses_its_disk(program)));
+  };
   std::vector<std::string_view> names;
   for (const std::string_view name : sim::kMaelstromFaultNames) {
     if (is_removed(name)) continue;
-    if (std::ranges::count(options.added_faults, name) != 0 || name == "pauses" ||
-        name == "crashes" || (name == "restarts" && uses_its_disk(program))) {
+    if (std::ranges::count(options.added_faults, name) != 0 || is_default(name)) {
       names.push_back(name);
     }
   }
@@ -91,6 +95,22 @@ OrExit<supervisor::NodeProgram> read_node_program(const ProgramOptions& options)
                                  .cpu_time_max = options.timeout};
 }
 
+/// Sets the test of this process, if Maelstrom's options ask for one, and adds them to `words`.
+OrExit<void> set_up_test(ProgramOptions& options, std::vector<std::string>& words) {
+  if (options.node_count != 0) {
+    words.insert(words.end(), {"--node-count", std::to_string(options.node_count)});
+  }
+  if (options.test_arguments.empty()) return {};
+  const bool has_power_cuts = std::ranges::count(options.added_faults, "restarts") != 0;
+  auto test = maelstrom::read_test_options(options.test_arguments, options.added_faults);
+  if (!test) return std::unexpected(test.error());
+  test->has_power_cuts = has_power_cuts;
+  if (options.node_count != 0) test->text += fmt::format(" --node-count {}", options.node_count);
+  for (const auto& [flag, value] : options.test_arguments) words.insert(words.end(), {flag, value});
+  sim::maelstrom::current_test() = *std::move(test);
+  return {};
+}
+
 }  // namespace
 
 Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Action& action) {
@@ -101,9 +121,7 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
   maelstrom::launcher() = {.program = *node_program,
                            .loads_at_each_start = options.process_per_start};
   sim::node_named_zero() = NodeId{options.node_count};
-  if (options.node_count != 0) {
-    words->insert(words->end(), {"--node-count", std::to_string(options.node_count)});
-  }
+  if (const auto is_valid = set_up_test(options, *words); !is_valid) return is_valid.error();
   std::at_quick_exit([] { maelstrom::launcher().link.reset(); });  // Reaps a worker's programs.
   try {
     maelstrom::NodeProcess{}.start({.node = 1});
@@ -113,14 +131,15 @@ Exit run_with_maelstrom(const Target& target, ProgramOptions& options, const Act
     fmt::print(stderr, "{}{}", failure.violation.details, sim::format_stderr_tail(failure.printed));
     return failure.violation.kind == sim::ViolationKind::limit ? Exit::unfinished : Exit::usage;
   }
-  const AnyStore store{.start = maelstrom::start_lin_kv_node, .has_cas = true};
+  const AnyStore store{.start = maelstrom::start_program_node, .has_cas = true};
   const AnyProtocol program{.name = "the program",
                             .messages = {std::string{sim::kAnyMessageName}},
                             .describe = maelstrom::describe_message,
                             .command = options.command,
                             .renew = maelstrom::forget_loaded_programs,
                             .store = &store,
-                            .system = &sim::maelstrom_system()};
+                            .system = sim::maelstrom::current_test() ? &sim::maelstrom_test_system()
+                                                                     : &sim::maelstrom_system()};
   const UserCodeGuard code{*sim::with_maelstrom_faults(program, chosen_faults(program, options)),
                            *std::move(words)};
   return action(code.target());

@@ -95,7 +95,7 @@ OrExit<std::vector<std::string>> prepare_program_options(
       if (std::ranges::count(fault_names, name) != 0) continue;
       return usage_error("{}: expected {}, found '{}'{}", option, fmt::join(fault_names, ", "),
                          sim::printable(name, 60),
-                         flag == "--maelstrom" ? "; partitions, delay and loss are always on" : "");
+                         flag == "--maelstrom" ? "; with -w, --nemesis adds partitions" : "");
     }
     if (!names->empty()) {
       words.insert(words.end(), {option, fmt::format("{}", fmt::join(*names, ","))});

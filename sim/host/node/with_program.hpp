@@ -1,6 +1,7 @@
 // Runs an action with a user's program in place of snowflk's own nodes.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,13 +17,14 @@ struct ProgramOptions {
   std::string timeout_text;        // the value of --node-timeout, or empty
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;
-  u32 node_count = 0;                       // --node-count
-  std::string flag = "--node";              // the option that has given the command
-  std::string client;                       // --client
-  std::string disk;                         // --disk
-  std::string date;                         // --date
-  std::vector<std::string> added_faults;    // --faults
-  std::vector<std::string> removed_faults;  // --no-faults
+  u32 node_count = 0;                                 // --node-count
+  std::string flag = "--node";                        // the option that has given the command
+  std::string client;                                 // --client
+  std::string disk;                                   // --disk
+  std::string date;                                   // --date
+  std::vector<std::string> added_faults;              // --faults
+  std::vector<std::string> removed_faults;            // --no-faults
+  std::map<std::string, std::string> test_arguments;  // Maelstrom's options, by their long names
 };
 
 /// Checks the options that all kinds of programs share, and sets `options.timeout`. Returns the

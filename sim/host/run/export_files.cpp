@@ -112,8 +112,8 @@ class ShivizFile final : public RunFile {
   }
 
  private:
-  using Clock = std::array<u32, sim::kNodesMax + 1>;
-  std::array<Clock, sim::kNodesMax + 1> clocks_{};
+  using Clock = std::array<u32, sim::kHostsMax + 1>;
+  std::array<Clock, sim::kHostsMax + 1> clocks_{};
   std::vector<Clock> clock_by_event_;
 };
 

@@ -132,7 +132,8 @@ Assessment assess(const Evidence& evidence) {
     if (kind == sim::scenario::kInconclusiveWarning) {
       return {.inconclusive = message, .warnings = {}};
     }
-    result.warnings.push_back(message);
+    (kind == sim::scenario::kStatisticsNote ? result.statistics : result.warnings.emplace_back()) =
+        message;
   }
   if (evidence.runs == 0) return result;  // Results saved by older releases have no evidence.
   if (evidence.client_runs != 0 && evidence.all_operations().answered == 0) {
@@ -154,6 +155,7 @@ Assessment assess(const Evidence& evidence) {
 }
 
 Exit report_assessment(const Assessment& assessment) {
+  if (!assessment.statistics.empty()) print_error("the whole test: " + assessment.statistics);
   for (const std::string& warning : assessment.warnings) warn(warning);
   if (assessment.inconclusive.empty() && !has_unaccepted_warning()) return Exit::pass;
   report_inconclusive(assessment.inconclusive.empty() ? kUnacceptedWarning

@@ -15,6 +15,7 @@ using sim::scenario::Evidence;
 struct Assessment {
   std::string inconclusive{};           // the reason if too little was tested; otherwise empty
   std::vector<std::string> warnings{};  // Each warning suggests a remedy.
+  std::string statistics{};
   friend bool operator==(const Assessment&, const Assessment&) = default;
 };
 

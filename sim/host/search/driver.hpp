@@ -82,6 +82,12 @@ class SearchDriver {
   /// continue with another batch.
   bool run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
                  const ResultTest& on_result, const ResultTest& is_failure, const Status& status);
+  /// Calls `search`, whose batches the budget then does not end.
+  void run_without_budget(const std::function<void()>& search) {
+    const Budget budget = std::exchange(options_.budget, {});
+    search();
+    options_.budget = budget;
+  }
   /// Counts the verdict of an item of a batch.
   void record(Exit verdict);
   void record(const Evidence& evidence) { summary_.evidence.add(evidence); }

@@ -10,6 +10,7 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
 #include "sim/host/base/user_code.hpp"
+#include "sim/host/node/test_arguments.hpp"
 #include "sim/host/server/program_environment.hpp"
 #include "sim/host/supervisor/supervisor.hpp"
 #include "sim/systems/server/server_program.hpp"
@@ -58,6 +59,23 @@ OrExit<void> read_client(const std::string& client, sim::ServerProgram& program)
   return {};
 }
 
+OrExit<void> read_workload(const ProgramOptions& options, sim::ServerProgram& program,
+                           std::vector<std::string>& words) {
+  for (const auto& [flag, value] : options.test_arguments) {
+    if (flag != "--workload" && flag != "--consistency-models") {
+      return usage_error("{} requires --maelstrom", flag);
+    }
+    if (program.client_command.empty()) return usage_error("{} requires your own --client", flag);
+    words.insert(words.end(), {flag, value});
+  }
+  std::vector<std::string> no_faults;
+  const auto test = maelstrom::read_test_options(options.test_arguments, no_faults);
+  if (!test) return std::unexpected(test.error());
+  program.workload = test->workload;
+  program.workload_settings = test->settings;
+  return {};
+}
+
 OrExit<Duration> read_date(const std::string& text) {
   std::tm date{};
   const char* const rest = ::strptime(text.c_str(), "%Y-%m-%d", &date);
@@ -86,6 +104,9 @@ Exit run_with_server(const Target& target, ProgramOptions& options, const Action
     return has_client.error();
   }
   words->insert(words->begin() + 2, {"--client", options.client});
+  if (const auto is_valid = read_workload(options, program, *words); !is_valid) {
+    return is_valid.error();
+  }
   if (program.has_strict_disks) words->insert(words->end(), {"--disk", options.disk});
   if (!options.date.empty()) {
     const auto start_time = read_date(options.date);

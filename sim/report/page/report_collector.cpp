@@ -120,7 +120,7 @@ void ReportCollector::ended(const World& world) {
   on_world_modified(world);
   if (first_probe_event_ != 0) messages_.end_probe(probe_time_);
   messages_.end(world, data_);
-  for (const OperationId id : world.system().checking->highlighted_operations(world.history())) {
+  for (const OperationId id : world.system().checking->highlighted_operations(world)) {
     if (id.value < client_operations_.size()) client_operations_[id.value].named = 1;
   }
 }

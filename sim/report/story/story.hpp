@@ -97,7 +97,7 @@ class Story {
   ReplyTracker replies_;
   EventSummary summary_;
   RejectionTracker rejections_;
-  std::array<RepeatedStep, kNodesMax + 1> repeats_;  // by node id
+  std::array<RepeatedStep, kHostsMax + 1> repeats_;  // by node id
 };
 
 /// Returns help text that explains the story's columns and phrases.

@@ -100,7 +100,7 @@ const ObjectSchema& crash_point_schema() {
       .name = "a crash point",
       .keys = {{"event", kPositiveIntegerShape,
                 "The number of the event during which the node crashes", true},
-               {"node", integer_shape(1, 9), "The node that crashes", true},
+               {"node", integer_shape(1, kHostsMax), "The node that crashes", true},
                {"at", word_shape(crash_trigger_names()),
                 "The node crashes right before or after this kind of I/O action (effect)", true},
                {"nth", kPositiveIntegerShape,
@@ -117,7 +117,7 @@ const ObjectSchema& fork_schema() {
       .name = "a fork",
       .keys = {{"event", kNumberShape, "The run is reseeded after this many events", true},
                {"seed", kNumberShape, "The new random seed", true},
-               {"fault_at", integer_shape(1, 9),
+               {"fault_at", integer_shape(1, kHostsMax),
                 "A random fault then targets this node, if it exists"}}};
   return kSchema;
 }
@@ -146,9 +146,11 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
       {"maelstrom_faults", kTextShape,
        "Marks the program as a Maelstrom node, and lists its faults. They replace the defaults, "
        "--faults and --no-faults"},
-      {"nodes_min", integer_shape(1, 9),
+      {"program_options", kTextShape,
+       "The options that define the test of a Maelstrom node. The command line must have them too"},
+      {"nodes_min", integer_shape(1, kHostsMax),
        "The smallest cluster that a swarm or shrinking may produce in protocol mode"},
-      {"nodes_max", integer_shape(1, 9),
+      {"nodes_max", integer_shape(1, kHostsMax),
        "The largest cluster that a swarm generates in protocol mode"},
       {"stage", word_shape(kStageNames),
        "Which implementation stage of a user's Raft to test; everything by default"},
@@ -203,7 +205,7 @@ const ObjectSchema& scenario_schema() {
           {"format", integer_shape(kScenarioFormat, kScenarioFormat),
            "The version of the file format. A file without it is migrated when it is loaded"},
           {"story", kTextShape, "A short description of what the scenario tests", true},
-          {"nodes", integer_shape(1, 9), "The number of nodes; 3 by default"},
+          {"nodes", integer_shape(1, kHostsMax), "The number of nodes; 3 by default"},
           {"seed", integer_shape(0, INT64_MAX),
            "The seed when the command line gives none; 1 by default"},
           {"swarm", kBooleanShape,

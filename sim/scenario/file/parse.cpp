@@ -137,7 +137,7 @@ std::optional<ParseError> validate_top_level(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_schema(), "$", names);
   const Value* nodes = file.find("nodes");
   const bool has_node_count = nodes != nullptr && nodes->kind == ValueKind::integer &&
-                              nodes->integer >= 1 && nodes->integer <= 9;
+                              nodes->integer >= 1 && nodes->integer <= kHostsMax;
   names.nodes = has_node_count ? static_cast<u32>(nodes->integer) : 3;
   Value top_level = file;
   top_level.erase("script");
@@ -302,6 +302,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   Scenario scenario;
   scenario.type = names.type = &type;
   scenario.user_code = user_code;
+  names.has_own_commands = system_of(user_code).traits.has_own_commands;
   scenario.lacks_format = lacks_format;
   scenario.mode = scenario.system().traits.fixed_mode.value_or(scenario.mode);
   names.custom_message_names = custom_message_names(user_code);

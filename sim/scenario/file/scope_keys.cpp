@@ -23,6 +23,12 @@ const char* maelstrom_faults_of(const AnyProtocol* user_code) {
 std::optional<ParseError> read_program_keys(const Value& file, Scenario& scenario) {
   constexpr std::size_t kShownBytes = 300;
   const std::string program = printable(text_member(file, "program"), kShownBytes);
+  if (const Value* options = file.find("program_options");
+      options != nullptr && options->text != scenario.system().traits.command_options) {
+    return error_at_key(file, "program_options",
+                        fmt::format("this scenario needs the options --maelstrom {} {}",
+                                    json_text(program), printable(options->text, kShownBytes)));
+  }
   if (const Value* faults = file.find("maelstrom_faults")) {
     if (maelstrom_faults_of(scenario.user_code) == nullptr) {
       return error_at_key(file, "maelstrom_faults",
@@ -90,9 +96,12 @@ std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope&
   const std::string_view stage = kStageNames[static_cast<std::size_t>(scope.stage)];
   const std::string program = user_code == nullptr ? "" : user_code->command;
   const char* const maelstrom_faults = maelstrom_faults_of(user_code);
+  const std::string options =
+      user_code == nullptr ? "" : system_of(user_code).traits.command_options;
   return {
       {"program", program.empty() ? "" : json_text(program)},
       {"maelstrom_faults", maelstrom_faults == nullptr ? "" : json_text(maelstrom_faults)},
+      {"program_options", options.empty() ? "" : json_text(options)},
       {"nodes_min", scope.nodes_min == defaults.nodes_min ? "" : std::to_string(scope.nodes_min)},
       {"nodes_max", scope.nodes_max == defaults.nodes_max ? "" : std::to_string(scope.nodes_max)},
       {"stage", scope.stage == defaults.stage ? "" : json_text(stage)},

@@ -36,7 +36,8 @@ std::string operation_kind(std::span<const Bytes> words) {
 
 void warn_if_unreplicated(const World& world, Evidence& evidence) {
   constexpr u64 kAnswersMin = 20;
-  if (world.size() == 1 || world.links().network().counters().sent != 0 ||
+  if (world.size() == 1 || world.system().traits.has_own_commands ||
+      world.links().network().counters().sent != 0 ||
       evidence.all_operations().answered < kAnswersMin) {
     return;
   }

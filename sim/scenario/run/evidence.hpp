@@ -30,6 +30,8 @@ struct OperationCounts {
 
 /// The kind of warning that makes a result inconclusive.
 inline constexpr const char* kInconclusiveWarning = "inconclusive";
+/// The kind of warning that is only printed, and weakens no verdict.
+inline constexpr const char* kStatisticsNote = "statistics";
 
 /// What one run exercised, or the sum over many runs.
 struct Evidence {

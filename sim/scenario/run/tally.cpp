@@ -18,7 +18,7 @@ constexpr std::size_t kRaftEventKinds = std::variant_size_v<raft::Event>;
 constexpr std::size_t kAllEventKinds =
     kNodeEventKinds + kRaftEventKinds + std::variant_size_v<bitcask::Event>;
 
-constexpr std::size_t kCountsPerEvent = kNodesMax + 1;
+constexpr std::size_t kCountsPerEvent = kHostsMax + 1;
 
 /// The index of the event's name in countable_event_names().
 std::size_t event_name_index(const node::Event& event) {

@@ -75,6 +75,7 @@ struct Names {
   std::vector<std::string> proposal_names;
   const machine::Type* type = &kv::key_value_type();    // the state machine under test
   std::span<const std::string> custom_message_names{};  // user-defined message types, if any
+  bool has_own_commands = false;                        // The system validates them.
   bool is_initial_state = false;  // the value describes the cluster before it runs
 };
 

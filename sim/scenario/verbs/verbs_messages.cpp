@@ -22,6 +22,7 @@ std::optional<ParseError> validate_proposal(const StepParseContext& text) {
   if (request.command.empty()) {
     return text.error("propose", "expected a command such as [\"SET\", \"x\", 1], found nothing");
   }
+  if (text.names.has_own_commands) return std::nullopt;
   std::vector<std::byte> payload;
   const auto encoded = kv::service_of(text.names.type).encode(byte_views(request.command), payload);
   if (encoded) return std::nullopt;

@@ -96,4 +96,14 @@ void hunt(const Executor& executor, const HuntOptions& options, HuntStatistics& 
   hunt_stats.methods = planner.methods();
 }
 
+void run_last_seed(const Executor& executor, u32 seed, HuntStatistics& hunt_stats) {
+  const Recipe recipe{.nodes = node_kinds(executor.hunt_target, {})[0], .seed = seed};
+  CoverageMap covered_states;
+  executor.run({&recipe, 1}, covered_states, [&](std::size_t, const CoverageReport& report) {
+    hunt_stats.runs += 1;
+    if (report.violation) add_failure(recipe, *report.violation, hunt_stats);
+    return true;
+  });
+}
+
 }  // namespace snowflk::sim::hunt

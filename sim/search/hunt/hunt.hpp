@@ -76,4 +76,7 @@ struct MinimizedCorpus {
 std::optional<MinimizedCorpus> minimize_corpus(const Executor& executor,
                                                std::span<const Recipe> worlds);
 
+/// Adds one more run to a finished hunt.
+void run_last_seed(const Executor& executor, u32 seed, HuntStatistics& hunt_stats);
+
 }  // namespace snowflk::sim::hunt

@@ -53,10 +53,10 @@ HuntPlanner::HuntPlanner(const HuntTarget& target, u64 seed,
                          const std::set<std::string, std::less<>>& disabled_features)
     : target_(target), prng_(stream_of(seed, 1, Stream::hunt)) {
   for (const NodeKind* nodes : node_kinds(target, disabled_features)) {
-    const bool has_option_profiles =
-        system_of(target.user_code, nodes->mode).tuning.has_option_profiles;
+    const SearchTuning& tuning = system_of(target.user_code, nodes->mode).tuning;
     for (const std::string_view name : method_names()) {
-      if (!disabled_features.contains(name) && (name != "focus" || has_option_profiles)) {
+      if (name != kSeedMethod && !tuning.has_mutable_worlds) continue;
+      if (!disabled_features.contains(name) && (name != "focus" || tuning.has_option_profiles)) {
         methods_.push_back({.name = name, .nodes = nodes});
       }
     }

@@ -18,7 +18,7 @@ void InMemoryNode::step(const node::Now& now, const node::Input& input, node::Ef
   effects.events.clear();
   const InMemoryStep step{now.monotonic, options_, storage_, commands_, writer_, effects};
   if (const auto* frame = std::get_if<node::FrameReceived>(&input)) {
-    last_frame_times_[frame->from.value - 1] = step.now;
+    if (frame->from.value <= kNodesMax) last_frame_times_[frame->from.value - 1] = step.now;
     on_frame(step, *frame);
   } else if (std::holds_alternative<node::DeadlinePassed>(input)) {
     on_deadline(step);

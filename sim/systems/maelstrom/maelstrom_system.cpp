@@ -3,18 +3,13 @@
 #include <bit>
 #include <set>
 
-#include <fmt/format.h>
-
 #include "sim/base/property_spec.hpp"
-#include "sim/base/text/node_names.hpp"
-#include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/systems/maelstrom/maelstrom_checks.hpp"
 #include "sim/systems/maelstrom/maelstrom_faults.hpp"
+#include "sim/systems/maelstrom/maelstrom_node.hpp"
 #include "sim/systems/maelstrom/maelstrom_worlds.hpp"
-#include "sim/systems/maelstrom/uncaught_error.hpp"
-#include "sim/systems/user_store/store_checks.hpp"
-#include "sim/systems/user_store/store_node.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 #include "sim/systems/user_store/store_worlds.hpp"
 #include "sim/workload/commands/command_workload.hpp"
@@ -22,153 +17,15 @@
 namespace snowflk::sim {
 namespace {
 
-/// A node that runs a Maelstrom program. It watches the program's traffic, which is all that the
-/// simulator knows about its protocol.
-class MaelstromNode final : public StoreNode {
- public:
-  using StoreNode::captured_output;
-  using StoreNode::StoreNode;
-  [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
-    return std::make_unique<MaelstromNode>(*this);
-  }
-  void lose_power(Unsynced unsynced) override { pending_crash_ = unsynced; }
-  void crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) override;
-  // Its timers include those of idle threads, such as the JVM's, so they say nothing.
-  [[nodiscard]] Duration longest_timer() const override { return {}; }
-  void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
-  void after_step(World& world, const node::Effects& effects) override;
-  [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,
-                                                          bool include_all) const override;
-
-  /// When the node last sent to several peers at once, as a leader or a candidate does.
-  [[nodiscard]] VirtualTime last_broadcast() const { return last_broadcast_; }
-
- protected:
-  void start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) override;
-  [[nodiscard]] std::map<std::string, std::string> other_stored_values() const override {
-    return {{kSavedFilesName, files_}};
-  }
-
- private:
-  void take_files();
-  void check_send_rate(World& world, const node::Effects& effects);
-
-  std::string files_;                      // as they were at its last start
-  std::optional<Unsynced> pending_crash_;  // It has crashed, and `files_` is not yet updated.
-  VirtualTime last_broadcast_;
-  VirtualTime window_start_;
-  i64 excess_sends_ = 0;  // messages sent minus messages received, since `window_start_`
-};
-
-void MaelstromNode::take_files() {
-  AnyStoreNode* const program = store_node();
-  if (program == nullptr || program->is_lost()) return;
-  files_ = static_cast<MaelstromProgram*>(program)->stop(*std::exchange(pending_crash_, {}));
-}
-
-void MaelstromNode::crash(const Host& host, Unsynced unsynced, CrashTriggers& triggers) {
-  if (!pending_crash_) pending_crash_ = Unsynced::kept;
-  take_files();
-  StoreNode::crash(host, unsynced, triggers);
-}
-
-// In a copy of a world, the program may not have run at its crash. Then it must run again first.
-void MaelstromNode::start(const InMemoryStep& step, Incarnation incarnation, u64 entropy) {
-  if (pending_crash_) rebuild(step);
-  if (pending_crash_) take_files();
-  pending_crash_.reset();
-  StoreNode::start(step, incarnation, entropy);
-}
-
-void MaelstromNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
-  if (std::holds_alternative<node::FrameReceived>(input)) excess_sends_ -= 1;
-  StoreNode::step(now, input, effects);
-}
-
-void MaelstromNode::after_step(World& world, const node::Effects& effects) {
-  StoreNode::after_step(world, effects);
-  if (effects.sends.empty()) return;
-  if (effects.sends.front().to != effects.sends.back().to) last_broadcast_ = world.now();
-  check_send_rate(world, effects);
-}
-
-// Most wake-ups only poll, and would drown the story.
-std::vector<std::string> MaelstromNode::describe_actions(const StepRecord& record,
-                                                         bool include_all) const {
-  const bool is_idle_wakeup = record.stepped &&
-                              std::holds_alternative<DeadlineReached>(record.what) &&
-                              observed().actions.size() == 1 && record.effects->sends.empty();
-  return StoreNode::describe_actions(record, include_all && !is_idle_wakeup);
-}
-
-// These programs would take minutes to reach the general limit for messages in flight.
-void MaelstromNode::check_send_rate(World& world, const node::Effects& effects) {
-  constexpr i64 kExcessSendsMax = 5'000;
-  if (world.now() - window_start_ > seconds(1)) {
-    window_start_ = world.now();
-    excess_sends_ = 0;
-  }
-  excess_sends_ += std::ssize(effects.sends);
-  if (excess_sends_ <= kExcessSendsMax) return;
-  Violation storm = violation_of(
-      "message_storm",
-      fmt::format("node {} floods the network with {}: within a second, it has sent over {} "
-                  "messages more than it has received (at {})",
-                  shown_number(options().self), frame_name(effects.sends[0].frame), kExcessSendsMax,
-                  text_of(Instant{world.now().value})));
-  storm.details = format_stderr_tail(captured_output());
-  world.report(storm);
-}
-
-// Nodes that use the disk restart by default, so only an explicit --no-faults can prevent that.
-constexpr DiskWarnings kMaelstromDiskWarnings{
-    .no_restarts = nullptr,
-    .no_disk =
-        "the nodes restart, but acknowledge writes without ever syncing a file or using the disk "
-        "service, so they lose their state; do either, or remove `restarts` from --faults"};
-
-class MaelstromChecks final : public StoreChecks {
- public:
-  explicit MaelstromChecks(const WorldOptions& options)
-      : StoreChecks(options, kMaelstromDiskWarnings) {}
-  [[nodiscard]] std::unique_ptr<Checks> clone() const override {
-    return std::make_unique<MaelstromChecks>(*this);
-  }
-
- protected:
-  void check_step(const World& world, const StepView& view) override {
-    StoreChecks::check_step(world, view);
-    const std::string& output = world.host(view.node).node->as<MaelstromNode>().captured_output();
-    const auto error = find_uncaught_error(output);
-    if (error.empty()) return;
-    Violation violation =
-        violation_of("no_exception",
-                     fmt::format("an uncaught error ended a thread or task of node {}: {} (at {})",
-                                 shown_number(view.node), error[0], text_of(view.at)));
-    violation.details = format_stderr_tail(output);
-    record_finding(std::move(violation));
-  }
-};
-
-void add_thread_states(const World& world, Violation& violation) {
-  std::string text;
-  for (const Host& host : world.supervisor().hosts()) {
-    for (const std::string& line : printable_lines(host.node->as<StoreNode>().describe_threads())) {
-      text += fmt::format("  n{}: {}\n", shown_number(host.id), line);
-      // The refusals that the sentence counts were then the simulator's own.
-      if (line.starts_with(kNoInitReply)) {
-        violation.sentence = fmt::format("node {} {}", shown_number(host.id), line);
-      }
-    }
-  }
-  if (!text.empty()) violation.details += "the threads at the end:\n" + text;
-}
-
 class MaelstromNodes final : public StoreNodes {
  public:
   [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
                                                    NodeId id) const override {
     return std::make_unique<MaelstromNode>(options, id);
+  }
+  [[nodiscard]] std::optional<std::string> settings_error(
+      const WorldOptions& /*options*/) const override {
+    return std::nullopt;  // It uses none of Raft's settings.
   }
   [[nodiscard]] std::optional<std::string> user_code_error(const AnyProtocol& code) const override {
     return invalid(fault_model_of(code));
@@ -239,38 +96,6 @@ class MaelstromFaults final : public StoreFaults {
   }
 };
 
-class MaelstromChecking final : public StoreChecking {
- public:
-  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
-    return std::make_unique<MaelstromChecks>(options);
-  }
-  // A deadlock that spares some threads shows only as a lack of progress.
-  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
-    if (StoreChecking::converges(run, limit)) return true;
-    if (run.violation && run.violation->property == "convergence") {
-      add_thread_states(run.world, *run.violation);
-    }
-    return false;
-  }
-  [[nodiscard]] std::string violation_notes(const Violation& violation) const override {
-    if (violation.property == "determinism") {
-      return violation.details +
-             "note: With --maelstrom, clocks and random numbers are under control. The simulator "
-             "does not control real files that change between runs, the processor's random "
-             "numbers, or loops that count while they wait.\n";
-    }
-    if (violation.property == "interface") {
-      return violation.details +
-             "the rule: A node follows Maelstrom's protocol (docs/test/YOUR_SYSTEM.md).\n";
-    }
-    if (violation.property == "message_storm") return violation.details;
-    if (violation.property != "convergence") return StoreChecking::violation_notes(violation);
-    return violation.details +
-           "the rule: After the faults stop, the nodes serve the read, write and cas requests of "
-           "lin-kv, the only Maelstrom workload that snowflk runs.\n";
-  }
-};
-
 }  // namespace
 
 const System& maelstrom_system() {
@@ -286,6 +111,7 @@ const System& maelstrom_system() {
     traits.starts_clocks_at_zero = traits.needs_integers = true;
     // Without latency, a script can repeat a run's requests at their exact times.
     traits.has_client_latency = false;
+    traits.nodes_max = kHostsMax;
     traits.bisect_caveat = {};
     traits.replay_caveat =
         "note: A program also needs the same libraries and environment variables, such as "

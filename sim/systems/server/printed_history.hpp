@@ -16,8 +16,9 @@ namespace snowflk::sim::server {
 
 class PrintedHistory {
  public:
-  PrintedHistory() = default;
-  PrintedHistory(const PrintedHistory& other) {
+  explicit PrintedHistory(const maelstrom::WorkloadSpec* workload)
+      : diagnostics_{.workload = workload} {}
+  PrintedHistory(const PrintedHistory& other) : PrintedHistory(other.diagnostics_.workload) {
     for (const std::string& line : other.lines_) std::ignore = parse(line);
     pending_ = other.pending_;
   }

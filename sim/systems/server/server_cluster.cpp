@@ -90,7 +90,8 @@ ServerCluster::ServerCluster(const WorldOptions& options)
     : program_(&program_of(options)),
       session_(*program_,
                {options.seed, options.nodes, options.disk.is_strict, program_->cpu_time_max}),
-      machines_(options.nodes + 1) {}
+      machines_(options.nodes + 1),
+      printed_history_(program_->workload) {}
 
 // ---- From the world to the supervisor -------------------------------------------------------
 

@@ -9,6 +9,7 @@
 
 #include "sim/base/options.hpp"
 #include "sim/systems/server/supervisor_protocol.hpp"
+#include "sim/workload/maelstrom/spec.hpp"
 
 namespace snowflk::sim {
 
@@ -24,6 +25,8 @@ struct ServerProgram {
   u16 resp_port = 0;
   std::vector<std::string> environment;  // NAME=VALUE, for all programs
   std::vector<std::string_view> faults;
+  const maelstrom::WorkloadSpec* workload = nullptr;  // of the client; null for a store's
+  maelstrom::WorkloadSettings workload_settings{};
   bool has_strict_disks = false;
   Duration start_time = milliseconds(kWorldEpochMs);  // since 1970
   Duration cpu_time_max;

@@ -139,6 +139,7 @@ class ServerChecks final : public Checks {
   // A wrong answer explains more than the hang or the exit that may follow it.
   void check_full_state(const World& world) override {
     CheckedProperties discarded_checks;
+    if (program_of(world.options()).workload != nullptr) return check_workload(world, false);
     if (!violation() && !world.options().scope.waives("linearizability")) {
       check_linearizability(world, discarded_checks);
     }
@@ -148,7 +149,8 @@ class ServerChecks final : public Checks {
   void check_step(const World& /*world*/, const StepView& /*view*/) override {}
   void check_history(const World& world, bool /*force_linearizability_search*/) override {
     checked().note("server_exit");
-    check_linearizability(world, checked());
+    const bool has_workload = program_of(world.options()).workload != nullptr;
+    has_workload ? check_workload(world, world.healed()) : check_linearizability(world, checked());
     for (const InputWarning& warning : cluster_of(world).history_diagnostics().warnings) {
       warn("client_history", fmt::format("line {} of the client's history: {}", warning.line,
                                          printable(warning.what)));
@@ -159,7 +161,7 @@ class ServerChecks final : public Checks {
            "the client has never connected to a server, so its history says nothing about them. "
            "Their addresses are in $SIM_PEERS");
     }
-    if (world.healed()) warn_if_unread(world.history());
+    if (world.healed() && !has_workload) warn_if_unread(world.history());
   }
 
  private:
@@ -167,6 +169,18 @@ class ServerChecks final : public Checks {
     Finding finding = check_store_linearizability(world.history(), checked_properties);
     if (finding) finding->details += cluster_of(world).describe_circumstances();
     record_finding(std::move(finding));
+  }
+
+  void check_workload(const World& world, bool is_complete) {
+    const ServerProgram& program = program_of(world.options());
+    maelstrom::WorkloadSettings settings = program.workload_settings;
+    settings.is_recorded = is_complete;
+    for (Violation& found : program.workload->check(world.history(), settings)) {
+      found.details += cluster_of(world).describe_circumstances();
+      if (!violation()) record_finding(std::move(found));
+    }
+    const std::string gap = is_complete ? program.workload->why_inconclusive(world.history()) : "";
+    if (!gap.empty()) warn("workload", gap);
   }
 
   void warn_if_idle(const World& world) {
@@ -216,9 +230,10 @@ class ServerChecking final : public Checking {
   bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return read_everything_back(run, limit);
   }
-  [[nodiscard]] std::vector<OperationId> highlighted_operations(
-      const History& history) const override {
-    return check_store_history(history).operations;
+  [[nodiscard]] std::vector<OperationId> highlighted_operations(const World& world) const override {
+    const ServerProgram& program = program_of(world.options());
+    if (program.workload == nullptr) return check_store_history(world.history()).operations;
+    return program.workload->wrong_operations(world.history(), program.workload_settings);
   }
   [[nodiscard]] std::string violation_notes(const Violation& violation) const override {
     if (violation.property != "convergence") return Checking::violation_notes(violation);
@@ -277,6 +292,7 @@ const snowflk::sim::System& snowflk::sim::server_system() {
                  .property_families = {PropertyFamily::server},
                  .ignored_options = {"read", "election", "heartbeat", "park", "request", "segment",
                                      "batch", "cache"},
+                 .has_set_up_phase = true,
                  .has_client_latency = false,
                  .reports_election_timeouts = false,
                  .default_expectation_json = {},

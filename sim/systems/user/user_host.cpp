@@ -83,8 +83,10 @@ void UserHost::track_longest_timer(Duration delay) {
   if (delay <= kLongestTimer) longest_timer_ = std::max(longest_timer_, delay);
 }
 
+bool UserHost::allows_any_message() const { return sim::allows_any_message(user_code_->messages); }
+
 std::optional<u32> UserHost::message_index(std::string_view name) {
-  if (allows_any_message(user_code_->messages)) return 0;
+  if (allows_any_message()) return 0;
   const auto declared_message = std::ranges::find(user_code_->messages, name);
   if (declared_message != user_code_->messages.end()) {
     return static_cast<u32>(declared_message - user_code_->messages.begin());

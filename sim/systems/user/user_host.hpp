@@ -66,6 +66,7 @@ class UserHost final : public protocol::Host {
   void report_violation(Violation violation);
   /// The index of a message type. Records a violation if the name was not declared.
   std::optional<u32> message_index(std::string_view name);
+  [[nodiscard]] bool allows_any_message() const;
 
  private:
   std::optional<StableStorage::Write> make_log_write(HostCall call, u64 first,

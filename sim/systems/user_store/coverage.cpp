@@ -37,7 +37,7 @@ class StoreCoverage final : public Coverage {
 
  private:
   u64 last_state_hash_ = 0;
-  std::array<u64, kNodesMax> last_steps_{};
+  std::array<u64, kHostsMax> last_steps_{};
 };
 
 }  // namespace

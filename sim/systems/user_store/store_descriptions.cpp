@@ -27,6 +27,7 @@ std::string describe_store_action(const StoreAction& action) {
     case not_done: return fmt::format("answers request {} with \"not done\"", name);
     case agree: return fmt::format("says that {} is {}", name, value);
     case reached: return "reaches the state: " + name;
+    case post: return {};
     case show: break;
   }
   if (name.empty()) return value.empty() ? "" : "shows " + value;

@@ -35,10 +35,9 @@ void StoreNode::step(const node::Now& now, const node::Input& input, node::Effec
 }
 
 void StoreNode::on_request(const InMemoryStep& step, const node::ClientRequest& request) {
-  call(step,
-       {.kind = UserCall::Kind::request,
-        .number = observed_state_.add_request(options().self, {request.client, request.request}),
-        .bytes = std::string{as_text(request.command)}});
+  call(step, {.kind = UserCall::Kind::request,
+              .number = observed_state_.add_request(step, {request.client, request.request}),
+              .bytes = std::string{as_text(request.command)}});
 }
 
 void StoreNode::after_step(World& world, const node::Effects& effects) {

@@ -6,6 +6,9 @@
 namespace snowflk::sim {
 
 std::optional<stores::Request> parse_store_request(Bytes command) {
+  if (const std::string_view text = as_text(command); text.starts_with(kOpaqueCommandPrefix)) {
+    return stores::Request{.value = std::string{text.substr(kOpaqueCommandPrefix.size())}};
+  }
   if (const auto register_call = parse_register_call(command)) {
     return stores::Request{
         .operation = register_call->value ? stores::Operation::write : stores::Operation::read,
@@ -20,22 +23,24 @@ std::optional<stores::Request> parse_store_request(Bytes command) {
                          .expected = std::string{as_text(view->second().value)}};
 }
 
-u64 StoreObservedState::add_request(NodeId self, RegisterStateMachine::Requester requester) {
-  static_assert(kNodesMax < 10);
-  const u64 id = ++received_request_count * 10 + self.value;
+u64 StoreObservedState::add_request(const InMemoryStep& step,
+                                    RegisterStateMachine::Requester requester) {
+  const u64 stride = request_id_stride(static_cast<u32>(step.options.voters.size()));
+  const u64 id = ++received_request_count * stride + step.options.self.value;
   pending_requesters[id] = requester;
   return id;
 }
 
-void StoreObservedState::reply(const InMemoryStep& step, u64 request,
+void StoreObservedState::reply(const InMemoryStep& step, const stores::Request& request,
                                const stores::Result& result) {
-  const auto requester = pending_requesters.extract(request);
+  const auto requester = pending_requesters.extract(request.id);
   if (!requester) return;
   step.writer.reply(step.effects, requester.mapped().client, requester.mapped().request,
                     [&](std::vector<std::byte>& out) {
                       machine::ReplyWriter reply_writer{out};
                       if (const auto* value = std::get_if<std::string>(&result)) {
-                        return reply_writer.bulk(as_bytes(*value));
+                        return is_opaque(request) ? reply_writer.simple(*value)
+                                                  : reply_writer.bulk(as_bytes(*value));
                       }
                       result == stores::Result{true} ? reply_writer.ok() : reply_writer.nil();
                     });

@@ -19,20 +19,35 @@ struct StoreAction {
     not_done,
     agree,
     reached,
-    show
+    show,
+    post  // a message to kOutsideNetwork
   };
   Kind kind = Kind::request;
   std::string name{};
   std::string value{};
 };
 
-/// Returns nullopt unless `command` is a GET, a SET or a SET with IFEQ.
+/// A node that may send messages of any name can send to this id. Its system then delivers them.
+inline constexpr u32 kOutsideNetwork = 0;
+
+/// Begins a command that only the node understands. It becomes a read without a key, whose `value`
+/// is the rest of the command. The result is one line of text.
+inline constexpr std::string_view kOpaqueCommandPrefix = "\xff";
+inline bool is_opaque(const stores::Request& request) {
+  return request.operation == stores::Operation::read && !request.value.empty();
+}
+
+/// A request's id is a multiple of this, plus the id of its node.
+constexpr u64 request_id_stride(u32 nodes) { return nodes < 10 ? 10 : 100; }
+
+/// Returns nullopt unless `command` is opaque, a GET, a SET or a SET with IFEQ.
 std::optional<stores::Request> parse_store_request(Bytes command);
 
 struct StoreObservedState {
-  /// Returns the request's id: 10 times a counter, plus the node id.
-  u64 add_request(NodeId self, RegisterStateMachine::Requester requester);
-  void reply(const InMemoryStep& step, u64 request, const stores::Result& result);
+  /// Returns the request's id.
+  u64 add_request(const InMemoryStep& step, RegisterStateMachine::Requester requester);
+  void reply(const InMemoryStep& step, const stores::Request& request,
+             const stores::Result& result);
   void refuse(const InMemoryStep& step, u64 request, NodeId suggested_node);
 
   u64 starts = 0;

@@ -25,6 +25,7 @@ HostCall host_call_of(StoreActionKind kind) {
 }
 
 std::string request_text(const stores::Request& request) {
+  if (is_opaque(request)) return request.value;
   if (request.operation == stores::Operation::read) return "read " + request.key;
   if (request.operation == stores::Operation::write) {
     return fmt::format("write {} {}", request.key, request.value);
@@ -145,7 +146,7 @@ bool StoreServer::on_written(protocol::Host&, u64 number) {
 bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
                                 std::string_view value) {
   constexpr std::array kActionNames{"request", "timer",    "message", "written", "write", "remove",
-                                    "reply",   "not_done", "agree",   "reached", "show"};
+                                    "reply",   "not_done", "agree",   "reached", "show",  "post"};
   const char* const action_name = kActionNames.at(static_cast<std::size_t>(kind));
   if (name.size() > kStoreNameBytesMax) {
     host_.report_violation(
@@ -165,6 +166,10 @@ bool StoreServer::record_action(StoreActionKind kind, std::string_view name,
 }
 
 void StoreServer::send(u32 to, std::string_view name, std::string_view bytes) {
+  if (to == kOutsideNetwork && host_.allows_any_message()) {
+    record_action(StoreActionKind::post, name, bytes);
+    return;
+  }
   if (to != host_.settings().id) return host_.send(to, name, bytes);
   if (host_.try_begin_host_call() && host_.message_index(name)) {
     self_messages_.emplace_back(name, bytes);
@@ -196,8 +201,9 @@ u64 StoreServer::remove(std::string_view name) {
 
 std::optional<stores::Request> StoreServer::close_request(u64 id, const std::string& answer) {
   if (!host_.try_begin_host_call()) return std::nullopt;
-  if (id % 10 != host_.settings().id || id < 10 ||
-      id / 10 > observed_state_.received_request_count) {
+  const u64 stride = request_id_stride(host_.settings().nodes);
+  if (id % stride != host_.settings().id || id < stride ||
+      id / stride > observed_state_.received_request_count) {
     host_.report_violation(
         fmt::format("answers request {}, which no client has sent to this node", id));
   }
@@ -227,7 +233,7 @@ void StoreServer::reply(u64 request, const stores::Result& result) {
                     printable(result_text(result), kStoreNameBytesMax), expected_result));
   }
   if (record_action(StoreActionKind::reply, std::to_string(request), result_text(result))) {
-    observed_state_.reply(host_.step(), request, result);
+    observed_state_.reply(host_.step(), *pending_request, result);
   }
 }
 

@@ -20,55 +20,6 @@ std::string raft_required_error(std::string_view key) {
   return fmt::format("\"{}\" needs a Raft, and this program runs a store", key);
 }
 
-class StoreScripts final : public UserScripts {
- public:
-  [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
-                                             const AnyProtocol* user_code) const override {
-    if (auto why = UserScripts::unsupported_step(step, user_code); !why.empty()) return why;
-    if (step.verb == scenario::Verb::campaign) return raft_required_error("campaign");
-    if (step.verb != scenario::Verb::until) return {};
-    return step.args<scenario::ConditionArgs>().keyword == "leader" ? raft_required_error("leader")
-                                                                    : "";
-  }
-
-  [[nodiscard]] std::string unsupported_expectation(
-      const scenario::ScenarioExpectation& expectation) const override {
-    using scenario::ExpectationKind;
-    if (expectation.subject == ExpectationKind::reply ||
-        expectation.subject == ExpectationKind::outcome) {
-      return {};
-    }
-    return raft_required_error(name_of(expectation.subject));
-  }
-
-  // A store may rely on bounded clock drift, so advance time on all nodes until the timer is due.
-  [[nodiscard]] bool wake(scenario::RunState& run, const scenario::Step& step,
-                          NodeId node) const override {
-    constexpr Duration kWaitMax = seconds(3600);
-    const World& world = run.world;
-    const Duration wait =
-        world.host(node).clock.when(world.host(node).deadline, world.now()) - world.now();
-    if (wait > kWaitMax) {
-      return run.mistake(
-          step, run.bindings.print(node) +
-                    " has no timer within an hour of now, so \"wake\" has nothing to fire");
-    }
-    if (wait > Duration{0} && !run.run_for(wait)) return false;
-    return !world.host(node).is_due(world.now()) || UserScripts::wake(run, step, node);
-  }
-
- protected:
-  [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
-                                                const AnyProtocol* user_code) const override {
-    if (!std::ranges::all_of(words, is_utf8)) return "a store takes only text in UTF-8";
-    const bool has_cas = user_code->store->has_cas;
-    const auto request = parse_store_request(encode_or_empty(words));
-    if (request && (has_cas || request->operation != stores::Operation::cas)) return {};
-    return has_cas ? "this store takes only GET key and SET key value [IFEQ old]"
-                   : "this store takes only GET key and SET key value";
-  }
-};
-
 std::unique_ptr<Workload> make_store_workload(const WorldOptions& options) {
   return options.user_code->store->has_cas
              ? make_command_workload<CommandMix::registers_with_cas>(options)
@@ -133,8 +84,8 @@ bool StoreChecking::converges(scenario::RunState& run, VirtualTime limit) const 
   return check_store_liveness(run, limit);
 }
 
-std::vector<OperationId> StoreChecking::highlighted_operations(const History& history) const {
-  return check_store_history(history).operations;
+std::vector<OperationId> StoreChecking::highlighted_operations(const World& world) const {
+  return check_store_history(world.history()).operations;
 }
 
 void StoreWorlds::apply_profile(u32 number, WorldOptions& options) const {
@@ -170,6 +121,50 @@ std::string StoreNodes::white_box_feature_error(WhiteBoxFeature inspection,
 
 Duration StoreWorlds::default_recovery_time() const {
   return Duration{stores::Survives{}.served_within.count()};
+}
+
+std::string StoreScripts::unsupported_step(const scenario::Step& step,
+                                           const AnyProtocol* user_code) const {
+  if (auto why = UserScripts::unsupported_step(step, user_code); !why.empty()) return why;
+  if (step.verb == scenario::Verb::campaign) return raft_required_error("campaign");
+  if (step.verb != scenario::Verb::until) return {};
+  return step.args<scenario::ConditionArgs>().keyword == "leader" ? raft_required_error("leader")
+                                                                  : "";
+}
+
+std::string StoreScripts::unsupported_expectation(
+    const scenario::ScenarioExpectation& expectation) const {
+  using scenario::ExpectationKind;
+  if (expectation.subject == ExpectationKind::reply ||
+      expectation.subject == ExpectationKind::outcome) {
+    return {};
+  }
+  return raft_required_error(name_of(expectation.subject));
+}
+
+// A store may rely on bounded clock drift, so advance time on all nodes until the timer is due.
+bool StoreScripts::wake(scenario::RunState& run, const scenario::Step& step, NodeId node) const {
+  constexpr Duration kWaitMax = seconds(3600);
+  const World& world = run.world;
+  const Duration wait =
+      world.host(node).clock.when(world.host(node).deadline, world.now()) - world.now();
+  if (wait > kWaitMax) {
+    return run.mistake(step,
+                       run.bindings.print(node) +
+                           " has no timer within an hour of now, so \"wake\" has nothing to fire");
+  }
+  if (wait > Duration{0} && !run.run_for(wait)) return false;
+  return !world.host(node).is_due(world.now()) || UserScripts::wake(run, step, node);
+}
+
+std::string StoreScripts::unsupported_command(std::span<const std::string_view> words,
+                                              const AnyProtocol* user_code) const {
+  if (!std::ranges::all_of(words, is_utf8)) return "a store takes only text in UTF-8";
+  const bool has_cas = user_code->store->has_cas;
+  const auto request = parse_store_request(encode_or_empty(words));
+  if (request && (has_cas || request->operation != stores::Operation::cas)) return {};
+  return has_cas ? "this store takes only GET key and SET key value [IFEQ old]"
+                 : "this store takes only GET key and SET key value";
 }
 
 const System& user_store_system() {

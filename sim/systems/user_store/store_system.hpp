@@ -39,10 +39,23 @@ class StoreChecking : public Checking {
  public:
   [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override;
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override;
-  [[nodiscard]] std::vector<OperationId> highlighted_operations(
-      const History& history) const override;
+  [[nodiscard]] std::vector<OperationId> highlighted_operations(const World& world) const override;
   [[nodiscard]] std::string violation_notes(const Violation& violation) const override;
   [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override;
+};
+
+class StoreScripts : public UserScripts {
+ public:
+  [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
+                                             const AnyProtocol* user_code) const override;
+  [[nodiscard]] std::string unsupported_expectation(
+      const scenario::ScenarioExpectation& expectation) const override;
+  [[nodiscard]] bool wake(scenario::RunState& run, const scenario::Step& step,
+                          NodeId node) const override;
+
+ protected:
+  [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
+                                                const AnyProtocol* user_code) const override;
 };
 
 const System& user_store_system();

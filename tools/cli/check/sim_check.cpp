@@ -27,8 +27,10 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/path_conflict.hpp"
 #include "tools/cli/base/ticker.hpp"
+#include "tools/cli/check/check_workload.hpp"
 #include "tools/cli/check/history_evidence.hpp"
 #include "tools/cli/check/unchecked_parts.hpp"
+#include "tools/cli/run/maelstrom_options.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -42,6 +44,7 @@ struct CheckArguments {
   std::optional<std::string> initial;
   std::optional<Duration> clock_skew;
   sim::LinearLimits limits;
+  maelstrom::TestArguments test_arguments;
 };
 
 struct CheckResult {
@@ -219,7 +222,10 @@ Exit run_check(const CheckArguments& arguments) {
   if (conflict) return fail_with(*conflict);
   const auto text = read_file(arguments.file);
   if (!text) return fail_with(text.error());
-  sim::ReadDiagnostics diagnostics;
+  std::vector<std::string> no_faults;
+  const auto test = maelstrom::read_test_options(arguments.test_arguments, no_faults);
+  if (!test) return test.error();
+  sim::ReadDiagnostics diagnostics{.workload = test->workload};
   auto history = with_elapsed_status("reading the history",
                                      [&] { return sim::read_history(*text, diagnostics); });
   if (history && arguments.initial) {
@@ -232,6 +238,7 @@ Exit run_check(const CheckArguments& arguments) {
         fmt::format("{}:{}: {}", arguments.file, history.error().line, history.error().what));
   }
   print_diagnostics(arguments.file, diagnostics);
+  if (test->workload != nullptr) return check_workload(*history, *test, arguments.json);
   if (!arguments.export_format.empty()) {
     const Exit export_status = export_history(*history, diagnostics.has_clock_faults, arguments);
     if (export_status != Exit::pass) return export_status;
@@ -290,6 +297,12 @@ void add_sim_check(CLI::App& sim, Action& action) {
                                          "How far the servers' clocks may be off when keys expire");
   check.add_option("--steps", arguments->limits.steps_max,
                    "Give up after this many steps of the search, with exit code 8");
+  auto* const workload = add_test_option(check, "--workload", arguments->test_arguments);
+  workload->description("Check the history as one of this workload of Maelstrom");
+  for (const char* other : {"--export", "--page", "--initial", "--clock-skew", "--steps"}) {
+    workload->excludes(other);
+  }
+  add_test_option(check, "--consistency-models", arguments->test_arguments)->needs(workload);
   set_action(check, action, [arguments](const Target&) {
     if (arguments->export_file.empty()) arguments->export_file = "-";
     return run_check(*arguments);

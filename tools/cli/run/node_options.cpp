@@ -10,6 +10,7 @@
 #include "sim/host/server/with_server.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/example_raft.hpp"
+#include "tools/cli/run/maelstrom_options.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -18,6 +19,9 @@ Exit run_with_chosen_program(const Target& target, ProgramOptions& arguments,
                              const std::string& example, const Action& action) {
   if (arguments.flag == "--server") return run_with_server(target, arguments, action);
   if (arguments.flag == "--maelstrom") return run_with_maelstrom(target, arguments, action);
+  if (!arguments.test_arguments.empty()) {
+    return fail_with(arguments.test_arguments.rbegin()->first + " requires --maelstrom");
+  }
   if (!arguments.added_faults.empty() || !arguments.removed_faults.empty()) {
     return fail_with(std::string{arguments.added_faults.empty() ? "--no-faults" : "--faults"} +
                      " requires --maelstrom or --server");
@@ -57,16 +61,17 @@ ActionMiddleware add_node_options(CLI::App& command) {
   auto* node = add_program("--node",
                            "Test the Raft or store that this shell command runs; see "
                            "docs/test/YOUR_SYSTEM.md");
-  auto* maelstrom = add_program("--maelstrom",
-                                "Test the unmodified Maelstrom lin-kv node that this shell command "
-                                "runs; see docs/test/YOUR_SYSTEM.md");
+  auto* maelstrom = add_program("--maelstrom,--bin",
+                                "Test the unmodified Maelstrom node that this shell command "
+                                "runs; see docs/test/MAELSTROM.md");
   maelstrom->excludes(node)->each([arguments](const auto&) { arguments->flag = "--maelstrom"; });
   command
       .add_option("--node-count", arguments->node_count,
                   "For --maelstrom: use this many nodes, and name them from n0 as Maelstrom does")
-      ->check(CLI::Range(1U, sim::kNodesMax))
+      ->check(CLI::Range(1U, sim::kHostsMax))
       ->each([&command](const std::string& count) { set_cluster_size(command, count); })
       ->needs(maelstrom);
+  add_test_options(command, arguments->test_arguments);
   auto* server =
       add_program("--server",
                   "Test the unmodified server that this shell command runs, with "

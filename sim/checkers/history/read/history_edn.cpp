@@ -127,6 +127,7 @@ ParseStatus set_event_value(const Edn& value, ParsedEvent& event, HistoryEvents&
 
 ParseStatus add_edn_event(const Edn& edn, HistoryEvents& events) {
   if (edn.kind != Edn::Kind::map) return std::unexpected("expected a map {:process ...}");
+  if (events.has_workload()) return events.add_workload_event(json_of(edn), edn.line);
   ParsedEvent event;
   if (const ParseStatus parse_status = scan_fields(edn, event.ignored_fields); !parse_status) {
     return parse_status;

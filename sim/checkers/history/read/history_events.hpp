@@ -15,6 +15,7 @@
 #include "sim/checkers/history/read/edn.hpp"
 #include "sim/checkers/history/read/field_names.hpp"
 #include "sim/checkers/history/read/scalar_types.hpp"
+#include "sim/checkers/history/read/workload_events.hpp"
 
 namespace snowflk::sim {
 
@@ -50,7 +51,15 @@ struct ParsedEvent {
 
 class HistoryEvents {
  public:
-  explicit HistoryEvents(ReadDiagnostics& diagnostics) : diagnostics_(diagnostics) {}
+  explicit HistoryEvents(ReadDiagnostics& diagnostics) : diagnostics_(diagnostics) {
+    if (diagnostics.workload != nullptr) workload_events_.emplace(*diagnostics.workload);
+  }
+
+  /// If so, add_workload_event() takes all events.
+  [[nodiscard]] bool has_workload() const { return workload_events_.has_value(); }
+  ParseStatus add_workload_event(const nlohmann::json& event, u64 ordinal) {
+    return workload_events_->add(event, ordinal, history_);
+  }
 
   /// Records the invocation `event` as the command `words`.
   ParseStatus invoke(const ParsedEvent& event, const std::vector<std::string>& words);
@@ -90,6 +99,7 @@ class HistoryEvents {
 
   ReadDiagnostics& diagnostics_;
   History history_;
+  std::optional<WorkloadEvents> workload_events_;
   std::map<u64, PendingOperation> pending_by_process_;  // by process
   std::map<std::string, u64> process_numbers_;
   ScalarTypes key_types_;

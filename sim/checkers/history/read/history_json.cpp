@@ -207,6 +207,7 @@ ParseStatus add_command(const Json& json, const ParsedEvent& event, HistoryEvent
 /// `ordinal` serves as the time of an event that has none, so that messages can tell events apart.
 ParseStatus add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& events) {
   if (!json.is_object()) return std::unexpected("expected a JSON object, one event per line");
+  if (events.has_workload()) return events.add_workload_event(json, ordinal);
   const Json process = json.value("process", Json{});
   const Json f = json.value("f", Json{});
   if (process == "nemesis") {

@@ -82,7 +82,7 @@ NodeMachine::NodeMachine(Tracer& tracer, const SystemImage& system, const NodeRe
                          u64 seed)
     : start_directory_(system.start_directory),
       machine_(timeline_, network_, tracer, {.seed = seed, .cpu_time_max = {}}, start.node),
-      interleaver_(seed) {
+      interleaver_(seed, !start.has_plain_timing) {
   Hardware& hardware = machine_.hardware;
   hardware.has_power = true;
   hardware.conditions.write_mean = microseconds(10);

@@ -46,9 +46,10 @@ struct NodeRequest {
   u64 load_seed = 0;
   /// Whether to fork a program that was loaded with this `load_seed` for an earlier run.
   bool uses_image = false;
-  Duration polling_pause{};  // the longest time for which a thread that polls is held
+  bool has_plain_timing = false;  // No thread is ever delayed.
+  Duration polling_pause{};       // the longest time for which a thread that polls is held
   SNOWFLK_STATE(kind, handle, now, seed, bytes, is_initialized, is_client_request, unsynced, node,
-                load_seed, uses_image, polling_pause);
+                load_seed, uses_image, has_plain_timing, polling_pause);
 };
 
 /// After any but `waits`, the node cannot run.

@@ -28,8 +28,9 @@ Interleaver::Style Interleaver::draw_style(Prng& prng) {
   return number <= 36 ? Style::calls_and_libraries : Style::no_delays;
 }
 
-Interleaver::Interleaver(u64 seed)
-    : choices_(sim::stream_of(seed, 0, sim::Stream::schedule)), style_(draw_style(choices_)) {}
+Interleaver::Interleaver(u64 seed, bool may_delay)
+    : choices_(sim::stream_of(seed, 0, sim::Stream::schedule)),
+      style_(may_delay ? draw_style(choices_) : Style::no_delays) {}
 
 void Interleaver::begin_turn(Machine& machine, u64 seed, Input input) {
   choices_ = sim::stream_of(seed, 0, sim::Stream::schedule);

@@ -19,7 +19,7 @@ class Interleaver {
  public:
   enum class Input : u8 { none, message, request };
 
-  explicit Interleaver(u64 seed);
+  Interleaver(u64 seed, bool may_delay);
 
   /// Call when the machine wakes. A new `seed` each time keeps a change from affecting later ones.
   void begin_turn(Machine& machine, u64 seed, Input input);

@@ -1,8 +1,9 @@
 // A client's name tells which node receives its requests. Any node may reply; the simulator then
 // carries the reply to that node, which alone is connected to the client.
-#include "sim/host/maelstrom/lin_kv_node.hpp"
+#include "sim/host/maelstrom/program_node.hpp"
 
 #include <charconv>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -13,9 +14,14 @@
 #include "sim/base/user/user_frame.hpp"
 #include "sim/host/maelstrom/client_names.hpp"
 #include "sim/host/maelstrom/node_process.hpp"
-#include "sim/host/maelstrom/services.hpp"
+#include "sim/host/maelstrom/own_services.hpp"
 #include "sim/host/node/with_program.hpp"
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
+#include "sim/systems/maelstrom/services.hpp"
+#include "sim/systems/maelstrom/test_options.hpp"
+#include "sim/systems/user_store/store_observed_state.hpp"
+#include "sim/workload/maelstrom/sets/topology.hpp"
+#include "sim/workload/maelstrom/workloads.hpp"
 
 namespace snowflk::host::maelstrom {
 namespace {
@@ -23,13 +29,12 @@ namespace {
 using program::expect_member;
 using program::expect_string;
 using program::NodeProtocolError;
+using sim::maelstrom::current_test;
 
 constexpr std::string_view kInitClient = "c0";
 constexpr std::string_view kWakeupTimer = "sleep";
 constexpr std::size_t kTextBytesShown = 200;
 constexpr u64 kImmediateRepliesMax = 10'000;
-constexpr auto kMaelstromServices =
-    std::to_array<std::string_view>({"lin-kv", "lin-tso", "lww-kv", "seq-kv"});
 
 /// Returns 12 for the name "n12" and the prefix 'n', and 0 if `name` has another form.
 u64 number_in_name(std::string_view name, char prefix) {
@@ -55,22 +60,41 @@ std::string envelope(const Json& source, std::string_view destination, const Jso
 
 bool has_n0() { return !sim::node_named_zero().nobody(); }
 
-class LinKvNode final : public sim::MaelstromProgram {
+/// In the order of their numbers.
+std::vector<std::string> names_of_nodes(u32 nodes) {
+  std::vector<std::string> names;
+  for (u32 at = 0; at < nodes; ++at) names.push_back(fmt::format("n{}", has_n0() ? at : at + 1));
+  return names;
+}
+
+/// A wrong -w is a mistake in the command, and no verdict on the node.
+void blame_workload(sim::Violation& violation) {
+  violation.kind = sim::ViolationKind::mistake;
+  violation.property = "workload";
+  violation.details +=
+      fmt::format("note: {}.\n", current_test() ? "Check that -w names the workload of this node"
+                                                : sim::kWorkloadHint);
+}
+
+class ProgramNode final : public sim::MaelstromProgram {
  public:
-  LinKvNode(stores::Host& host, const stores::Start& start)
-      : id_(start.id), nodes_(start.nodes), is_restart_(start.restarted), disk_(start) {
-    const auto files = start.stored.find(sim::kSavedFilesName);
+  ProgramNode(stores::Host& host, const stores::Start& start)
+      : id_(start.id),
+        name_(sim::node_name(NodeId{start.id})),
+        nodes_(start.nodes),
+        is_restart_(start.restarted),
+        disk_(start) {
     process_.start({.node = start.id,
                     .is_restart = start.restarted,
                     .now = sim::VirtualTime{host.now().count()},
                     .seed = host.random(UINT64_MAX),
                     .time_scale = Duration{start.time_scale.count()},
-                    .files = files == start.stored.end() ? "" : files->second});
-    Json node_ids = Json::array();
-    for (u32 node = 1; node <= nodes_; ++node) node_ids.push_back(sim::node_name(NodeId{node}));
-    if (has_n0()) std::rotate(node_ids.begin(), node_ids.end() - 1, node_ids.end());
-    queue_input(kInitClient,
-                {{"type", "init"}, {"msg_id", 1}, {"node_id", name()}, {"node_ids", node_ids}});
+                    .files = start.stored.at(sim::kSavedFilesName),
+                    .has_plain_timing = !start.stored.at(sim::kPlainTimingName).empty()});
+    queue_input(kInitClient, {{"type", "init"},
+                              {"msg_id", 1},
+                              {"node_id", name_},
+                              {"node_ids", names_of_nodes(nodes_)}});
     run(host);
   }
 
@@ -89,18 +113,18 @@ class LinKvNode final : public sim::MaelstromProgram {
 
   void on_request(stores::Host& host, const stores::Request& request) override {
     process_.error_output().clear();
-    if (!is_initialized_) return host.not_done(request.id, 0);
-    const bool is_first_of_its_kind = std::ranges::none_of(
-        operations_, [&](const auto& other) { return other.second.kind == request.operation; });
-    operations_[request.id] = {.kind = request.operation};
+    if (!is_ready()) return host.not_done(request.id, 0);
+    const bool is_first_of_its_type = requested_types_.insert(request_type(request)).second;
+    operations_[request.id] = {.request = request};
     const auto [client, message_id] = clients_.assign(request.id);
     queue_input(fmt::format("c{}", client), request_body(request, message_id));
     try {
       run(host, true);
     } catch (sim::NodeFailure& failure) {
-      if (is_first_of_its_kind && failure.violation.sentence.starts_with("exited")) {
-        failure.violation.sentence +=
-            fmt::format(" (if it does not know this request: {})", kOnlyLinKv);
+      // Many libraries exit at a type without a handler.
+      if (is_first_of_its_type && !current_test() && !is_restart_ && !has_acknowledged_ &&
+          failure.violation.sentence.starts_with("exited")) {
+        blame_workload(failure.violation);
       }
       throw;
     }
@@ -123,28 +147,28 @@ class LinKvNode final : public sim::MaelstromProgram {
   [[nodiscard]] bool is_lost() const override { return process_.is_lost(); }
   std::string describe_threads() override {
     std::string text;
-    if (!is_initialized_) {
-      text = fmt::format("{}{}\n", sim::kNoInitReply,
+    if (!is_ready()) {
+      text = fmt::format("{}{}{}\n", sim::kNoSetUpReply, awaited_set_up_,
                          process_.output().empty() ? "; does it flush its output?" : "");
     }
     // Other text may only be a line that the node is still printing.
-    if (is_initialized_ ? process_.output().ends_with('}') : !process_.output().empty()) {
-      text += fmt::format("{}has printed no newline after `{}`\n", is_initialized_ ? "" : "it ",
+    if (is_ready() ? process_.output().ends_with('}') : !process_.output().empty()) {
+      text += fmt::format("{}has printed no newline after `{}`\n", is_ready() ? "" : "it ",
                           sim::printable(process_.output(), kTextBytesShown));
     }
     if (!last_error_.empty()) text += fmt::format("its last error for a client: {}\n", last_error_);
     return is_lost() ? text : text + process_.describe_threads();
   }
+  [[nodiscard]] bool is_ready() const override { return awaited_set_up_.empty(); }
   std::string stop(sim::Unsynced unsynced) override { return process_.stop(unsynced); }
 
  private:
-  [[nodiscard]] std::string name() const { return sim::node_name(NodeId{id_}); }
-
   void queue_envelope(std::string_view message) {
-    input_ += fmt::format("{{\"id\":{},{}\n", ++messages_received_, message.substr(1));
+    fmt::format_to(std::back_inserter(input_), "{{\"id\":{},{}\n", ++messages_received_,
+                   message.substr(1));
   }
   void queue_input(std::string_view source, const Json& body) {
-    queue_envelope(envelope(source, name(), body));
+    queue_envelope(envelope(source, name_, body));
   }
 
   template <class Action>
@@ -154,6 +178,10 @@ class LinKvNode final : public sim::MaelstromProgram {
     } catch (const NodeProtocolError& error) {
       throw sim::NodeFailure{sim::interface_violation(prefix + error.what()),
                              process_.error_output()};
+    } catch (const UnsupportedRequest& error) {
+      sim::Violation violation = sim::interface_violation(prefix + error.text);
+      blame_workload(violation);
+      throw sim::NodeFailure{std::move(violation), process_.error_output()};
     }
   }
 
@@ -166,7 +194,7 @@ class LinKvNode final : public sim::MaelstromProgram {
                      .take_turn({.now = sim::VirtualTime{host.now().count()},
                                  .seed = host.random(UINT64_MAX),
                                  .bytes = std::exchange(input_, {}),
-                                 .is_initialized = is_initialized_,
+                                 .is_initialized = is_ready(),
                                  .is_client_request = has_request})
                      .value;
       if (process_.has_synced_a_file()) disk_.note_synced_file(host);
@@ -186,54 +214,90 @@ class LinKvNode final : public sim::MaelstromProgram {
          begin = end + 1) {
       const std::string_view line = std::string_view{output}.substr(begin, end - begin);
       if (line.find_first_not_of(" \r") != std::string_view::npos) {
-        route(host, program::parse_json_object(line));
+        route(host, line);
       }
     }
     output.erase(0, begin);
   }
 
-  void route(stores::Host& host, const Json& message) {
+  /// The id of the node with this name, or 0.
+  [[nodiscard]] u32 node_named(std::string_view name) const {
+    const NodeId node{name == "n0" ? nodes_ : static_cast<u32>(number_in_name(name, 'n'))};
+    return !node.nobody() && node.value <= nodes_ && name == sim::node_name(node) ? node.value : 0;
+  }
+  /// The id of the node that this client uses, or 0.
+  [[nodiscard]] u32 node_of_client(std::string_view name) const {
+    const u64 node = number_in_name(name, 'c') % sim::request_id_stride(nodes_);
+    return node <= nodes_ ? static_cast<u32>(node) : 0;
+  }
+
+  void route(stores::Host& host, std::string_view line) {
+    const Json message = program::parse_json_object(line);
     const std::string& destination = expect_string(expect_member(message, "dest"), "\"dest\"");
     const Json& body = expect_member(message, "body");
     if (!body.is_object()) program::throw_invalid_value(body, "\"body\"", "an object");
-    const auto send_to = [&](u64 node) {
-      const Json& source = expect_member(message, "src");
-      host.send(static_cast<u32>(node), message_name_of(body), envelope(source, destination, body));
-    };
-    const u64 node = destination == "n0" ? nodes_ : number_in_name(destination, 'n');
-    if (1 <= node && node <= nodes_ &&
-        destination == sim::node_name(NodeId{static_cast<u32>(node)})) {
-      return send_to(node);
+    if (const u32 node = node_named(destination); node != 0) {
+      // Maelstrom prints each message again, with an id and without spaces.
+      const bool is_normal = message.size() == 3 && line.starts_with('{') && line.ends_with('}') &&
+                             !line.contains(' ');
+      const std::string& source = source_of(message);
+      return send(host, node, source.starts_with('c'), body,
+                  is_normal ? line : envelope(source, destination, body));
     }
-    if (const u64 client = number_in_name(destination, 'c');
-        1 <= client % 10 && client % 10 <= nodes_) {
-      return client % 10 == id_ ? answer_client(host, client, body) : send_to(client % 10);
+    if (const u32 node = node_of_client(destination); node != 0) {
+      if (node == id_) return answer_client(host, number_in_name(destination, 'c'), body);
+      return send(host, node, true, body, envelope(source_of(message), destination, body));
     }
-    if (destination == kInitClient) return finish_initialization(body);
+    if (std::ranges::count(sim::maelstrom::kServiceNames, destination) != 0) {
+      return host.send(sim::kOutsideNetwork, destination, line);
+    }
+    if (destination == kInitClient) return continue_set_up(body);
     if (destination == "snowflk") return handle_assertion(host, body);
-    if (destination != "disk") reject_destination(destination);
+    if (destination != "disk") reject_name(destination, "\"dest\"");
     if (const auto reply = disk_.handle(host, body)) queue_input("disk", *reply);
   }
 
-  [[noreturn]] void reject_destination(const std::string& destination) const {
-    if (std::ranges::count(kMaelstromServices, destination) != 0) {
-      throw NodeProtocolError{fmt::format(
-          "uses Maelstrom's {} service, which snowflk does not provide; the nodes must implement "
-          "the store themselves",
-          destination)};
+  /// Maelstrom never partitions a message that names a client, even between two nodes.
+  void send(stores::Host& host, u32 node, bool names_client, const Json& body,
+            std::string_view message) const {
+    if (!names_client || !current_test() || node == id_) {
+      return host.send(node, message_name_of(body), message);
     }
-    const u32 first = has_n0() ? 0 : 1;
-    program::throw_invalid_value(
-        Json(destination), "\"dest\"",
-        fmt::format("a node from n{} to n{}, a client or disk{}", first, first + nodes_ - 1,
-                    destination == "n0" ? " (with --node-count, the names begin with n0)" : ""));
+    host.send(sim::kOutsideNetwork, std::to_string(node), message);
   }
 
-  void finish_initialization(const Json& body) {
-    if (expect_member(body, "type") != "init_ok") {
-      program::throw_invalid_value(body, "its reply to init", "init_ok");
+  /// It need not be the sender: nodes forward messages unchanged.
+  [[nodiscard]] const std::string& source_of(const Json& message) const {
+    const std::string& source = expect_string(expect_member(message, "src"), "\"src\"");
+    const bool is_known = source == name_ || node_named(source) != 0 ||
+                          node_of_client(source) != 0 || source == kInitClient;
+    if (!is_known) reject_name(source, "\"src\"");
+    return source;
+  }
+
+  [[noreturn]] void reject_name(const std::string& name, std::string_view field) const {
+    const std::vector<std::string> nodes = names_of_nodes(nodes_);
+    program::throw_invalid_value(
+        Json(name), field,
+        fmt::format("a node from {} to {}, a client or a service{}", nodes.front(), nodes.back(),
+                    name == "n0" ? " (with --node-count, the names begin with n0)" : ""));
+  }
+
+  void continue_set_up(const Json& reply) {
+    const Json& type = expect_member(reply, "type");
+    if (is_ready() || (awaited_set_up_ != "init" && type == "init_ok")) return;  // a second reply
+    if (const std::string expected = awaited_set_up_ + "_ok"; type != expected) {
+      program::throw_invalid_value(reply, "its reply to " + awaited_set_up_, expected);
     }
-    is_initialized_ = true;
+    const auto& test = current_test();
+    const bool needs_topology = test && test->workload == &sim::maelstrom::kBroadcast;
+    awaited_set_up_ = awaited_set_up_ == "init" && needs_topology ? "topology" : "";
+    if (is_ready()) return;
+    queue_input(
+        kInitClient,
+        {{"type", "topology"},
+         {"msg_id", 2},
+         {"topology", sim::maelstrom::topology_of(test->topology, names_of_nodes(nodes_))}});
   }
 
   void answer_client(stores::Host& host, u64 client, const Json& body) {
@@ -250,7 +314,7 @@ class LinKvNode final : public sim::MaelstromProgram {
     const auto operation = operations_.find((*requests)[message_id.get<u64>() - 1]);
     if (operation == operations_.end()) return;
     auto& [request, state] = *operation;
-    const ClientOutcome outcome = outcome_of_reply(state.kind, body);
+    const ClientOutcome outcome = outcome_of_reply(state.request, body);
     if (outcome.kind != ClientOutcome::Kind::result) {
       last_error_ =
           sim::printable(describe_message_body({}, sim::dump_exact_json(body)), kTextBytesShown);
@@ -263,19 +327,23 @@ class LinKvNode final : public sim::MaelstromProgram {
       return;
     }
     if (!std::exchange(state.is_answered, true)) clients_.release(client);
-    if (outcome.kind == ClientOutcome::Kind::result) return host.reply(request, outcome.result);
-    host.not_done(request, 0);
+    if (outcome.kind != ClientOutcome::Kind::result) return host.not_done(request, 0);
+    has_acknowledged_ = has_acknowledged_ || state.request.operation != stores::Operation::read;
+    host.reply(request, outcome.result);
   }
 
   struct OperationState {
-    stores::Operation kind = stores::Operation::read;
+    stores::Request request;
     bool is_answered = false;
   };
 
   u32 id_;
+  std::string name_;
   u32 nodes_;
   bool is_restart_;
-  bool is_initialized_ = false;
+  std::string awaited_set_up_ = "init";  // the type of the message that it has yet to answer
+  std::set<std::string> requested_types_;
+  bool has_acknowledged_ = false;  // a write or a cas
   u64 messages_received_ = 0;
   std::string input_;                         // the lines for the next step
   std::map<u64, OperationState> operations_;  // by request id
@@ -287,8 +355,8 @@ class LinKvNode final : public sim::MaelstromProgram {
 
 }  // namespace
 
-std::unique_ptr<AnyStoreNode> start_lin_kv_node(stores::Host& host, const stores::Start& start) {
-  return std::make_unique<LinKvNode>(host, start);
+std::unique_ptr<AnyStoreNode> start_program_node(stores::Host& host, const stores::Start& start) {
+  return std::make_unique<ProgramNode>(host, start);
 }
 
 std::string describe_message(std::string_view name, std::string_view bytes) {

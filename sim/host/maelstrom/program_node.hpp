@@ -5,7 +5,7 @@
 
 namespace snowflk::host::maelstrom {
 
-std::unique_ptr<AnyStoreNode> start_lin_kv_node(stores::Host& host, const stores::Start& start);
+std::unique_ptr<AnyStoreNode> start_program_node(stores::Host& host, const stores::Start& start);
 /// For AnyProtocol::describe.
 std::string describe_message(std::string_view name, std::string_view bytes);
 

@@ -1,4 +1,4 @@
-#include "sim/host/maelstrom/services.hpp"
+#include "sim/host/maelstrom/own_services.hpp"
 
 #include "sim/base/text/exact_json.hpp"
 

@@ -5,7 +5,7 @@
 #include <deque>
 #include <optional>
 
-#include "sim/host/maelstrom/lin_kv.hpp"
+#include "sim/host/maelstrom/client_messages.hpp"
 
 namespace snowflk::host::maelstrom {
 

@@ -1,5 +1,6 @@
-// Maelstrom's lin-kv workload: converts between its messages and a store's requests and results.
-// All functions throw NodeProtocolError on invalid input.
+// Converts between the messages of Maelstrom's clients, and a store's requests and results. The
+// requests of all workloads but lin-kv are opaque. All functions throw NodeProtocolError on invalid
+// input.
 #pragma once
 
 #include "sim/host/node/json_line.hpp"
@@ -10,8 +11,11 @@ namespace snowflk::host::maelstrom {
 using program::Json;
 
 inline constexpr int kKeyDoesNotExist = 20;
-inline constexpr const char* kOnlyLinKv =
-    "snowflk runs only Maelstrom's lin-kv workload: read, write and cas";
+
+/// The node seems to implement another workload.
+struct UnsupportedRequest {
+  std::string text;
+};
 
 /// A key or value that is valid JSON, such as 5 or [1,2], is sent as that. Other text is sent as a
 /// string.
@@ -22,6 +26,9 @@ struct ClientOutcome {
   Kind kind = Kind::result;
   stores::Result result{};
 };
-ClientOutcome outcome_of_reply(stores::Operation operation, const Json& body);
+/// Also throws UnsupportedRequest.
+ClientOutcome outcome_of_reply(const stores::Request& request, const Json& body);
+/// The type of its message.
+std::string request_type(const stores::Request& request);
 
 }  // namespace snowflk::host::maelstrom

@@ -1,0 +1,101 @@
+#!/usr/bin/env bash
+# Tests --maelstrom with -w: each workload passes a correct node, and finds its planted bugs.
+#
+# usage: maelstrom_workloads.sh BIN [TEXT]   run only the rows that contain TEXT
+# shellcheck source=tests/programs/common.sh
+. "$(dirname "$0")/common.sh"
+
+cp "$top"/tests/programs/maelstrom/*.py .
+
+declare -A options_of=(
+  [echo]='--node-count 1 --time-limit 10'
+  [unique-ids]='--node-count 3 --time-limit 3 --rate 1000 --availability total --nemesis partition'
+  [broadcast]='--node-count 3 --time-limit 20 --rate 10 --nemesis partition'
+  [g-set]='--node-count 3 --time-limit 20 --rate 10 --nemesis partition'
+  [g-counter]='--node-count 3 --time-limit 5 --rate 100 --nemesis partition'
+  [pn-counter]='--node-count 3 --time-limit 20 --rate 10 --nemesis partition'
+  [kafka]='--node-count 2 --concurrency 2n --time-limit 2 --rate 200'
+  [txn-rw-register]='--node-count 2 --concurrency 2n --time-limit 2 --rate 200 --availability total
+    --consistency-models read-committed --nemesis partition'
+  [txn-list-append]='--node-count 2 --time-limit 3 --rate 100'
+)
+
+hunt() {  # hunt EXIT 'WORKLOAD [BUG]' OPTION...
+  local options workload=${2%% *}
+  read -r -d '' -a options <<<"${options_of[$workload]}" || true
+  [ $# = 2 ] || options=("${@:3}")
+  exits "$1" snowflk sim hunt --runs "${runs:-300}" --maelstrom "workload_node $2" -w "$workload" \
+    "${options[@]}"
+}
+passes() { runs=30 hunt 0 "$@"; says 'the whole test: operations='; }
+finds() {  # finds EXIT 'WORKLOAD BUG' TEXT OPTION...: the shrunk failure has a short story.
+  hunt "$1" "$2" "${@:4}"
+  says "$3"
+  exits "$1" eval "$(offered 'to read its story')"
+  says "$3"
+  [ "$(grep -cE '^ +[0-9]+\.[0-9]{6} ' out)" -le 40 ] || fail 'the story has more than 40 lines'
+}
+is_blind() { says 'Maelstrom does not check this'; }
+refuses() {  # refuses TEXT OPTION...
+  exits 1 snowflk sim swarm --seeds 2 --maelstrom 'workload_node broadcast' "${@:2}"
+  says "$1"
+}
+
+run_table "${2:-}" 3<<'END'
+passes echo
+finds 3 'echo truncates' 'the echo of "Please echo 1'
+finds 4 'echo ignores_one' 'an echo is not answered'
+finds 3 'echo panics' 'panicked at log.rs:7'
+
+passes unique-ids
+passes unique-ids --node-count 2 --time-limit 5 --nemesis kill,pause
+finds 3 'unique-ids no_node' 'two requests get the id'
+finds 3 'unique-ids milliseconds' 'two requests get the id'
+finds 3 'unique-ids no_start' 'two requests get the id' --node-count 2 --nemesis kill
+
+passes broadcast
+passes broadcast --node-count 25 --time-limit 1 --latency 100 --latency-dist uniform
+finds 3 'broadcast no_retry' 'although it was acknowledged'
+finds 3 'broadcast skips_n0' 'in the end, n0 lacks'
+finds 3 'broadcast invents' 'returns -1, which no client had sent'; is_blind
+
+passes g-set
+finds 3 'g-set replaces' 'although it was acknowledged'
+finds 3 'g-set trusts_one_way' 'although it was acknowledged'
+finds 3 'g-set invents' 'which no client had sent'; is_blind
+
+passes g-counter
+finds 3 'g-counter no_cas' 'but the acknowledged additions sum to'
+finds 3 'g-counter stale_reads' 'but the acknowledged additions sum to'; says '(stale: the key has'
+finds 3 'g-counter counts_twice' 'the additions until then allow only'; is_blind
+
+passes pn-counter
+finds 3 'pn-counter one_sum' 'in the end'
+finds 3 'pn-counter no_decrements' 'but the acknowledged additions sum to'
+finds 3 'pn-counter counts_twice' 'the additions until then allow only'; is_blind
+
+passes kafka
+finds 3 'kafka no_cas' 'has both'
+finds 3 'kafka polls_after' 'a poll skips offset'
+finds 3 'kafka local_commits' 'was committed later'; is_blind
+
+passes txn-rw-register
+finds 3 'txn-rw-register no_gossip' 'lacks the acknowledged'; is_blind
+finds 3 'txn-rw-register ties_by_key' 'forbids G0'; is_blind
+finds 3 'txn-rw-register first_write_wins' 'forbids G1b'
+finds 3 'txn-rw-register aborts_late' 'forbids G1a'
+finds 3 txn-rw-register 'serializable forbids' --node-count 2 --consistency-models serializable
+
+passes txn-list-append
+finds 3 'txn-list-append no_cas' 'strict-serializable forbids'
+finds 3 'txn-list-append stale_reads' 'G-single-realtime'; says 'returns before T'
+finds 3 'txn-list-append aborts_late' 'forbids G1a'
+finds 3 'txn-list-append drops_old_keys' 'lacks the acknowledged' --node-count 1 --max-writes-per-key 2 --key-count 1; is_blind
+
+refuses 'name it with -w'
+refuses 'expected one of lin-kv, echo' -w gossip
+refuses '--rate: expected a number' -w broadcast --rate fast
+refuses 'more than 1000000 requests' -w broadcast --rate 100000
+refuses 'at most 64 clients' -w broadcast --node-count 25 --concurrency 3n
+refuses 'expected some of partition, kill, pause' -w broadcast --nemesis fire
+END
