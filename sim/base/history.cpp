@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/text/command_text.hpp"
+#include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -117,10 +118,13 @@ std::string_view History::reply(const Operation& operation) const {
 }
 
 std::string format_operation_command(const History& history, const Operation& operation) {
+  constexpr std::size_t kJsonBytesMax = 120;
   std::string text;
   for (u32 at = 0; at < operation.word_count; ++at) {
     if (!text.empty()) text += ' ';
-    append_value(text, history.word(operation, at));
+    const std::string_view word = history.word(operation, at);
+    const bool is_json = word.starts_with("[[") || word.starts_with("{\"");
+    is_json ? void(text += printable(word, kJsonBytesMax)) : append_value(text, word);
   }
   return text;
 }

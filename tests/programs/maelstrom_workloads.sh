@@ -81,7 +81,7 @@ finds 3 'kafka local_commits' 'was committed later'; is_blind
 
 passes txn-rw-register
 finds 3 'txn-rw-register no_gossip' 'lacks the acknowledged'; is_blind
-finds 3 'txn-rw-register ties_by_key' 'forbids G0'; is_blind
+finds 3 'txn-rw-register version_per_key' 'forbids G0' --node-count 2 --nemesis partition --consistency-models read-uncommitted; is_blind
 finds 3 'txn-rw-register first_write_wins' 'forbids G1b'
 finds 3 'txn-rw-register aborts_late' 'forbids G1a'
 finds 3 txn-rw-register 'serializable forbids' --node-count 2 --consistency-models serializable
@@ -90,7 +90,7 @@ passes txn-list-append
 finds 3 'txn-list-append no_cas' 'strict-serializable forbids'
 finds 3 'txn-list-append stale_reads' 'G-single-realtime'; says 'returns before T'
 finds 3 'txn-list-append aborts_late' 'forbids G1a'
-finds 3 'txn-list-append drops_old_keys' 'lacks the acknowledged' --node-count 1 --max-writes-per-key 2 --key-count 1; is_blind
+finds 3 'txn-list-append drops_old_keys' 'G-single-realtime' --node-count 1 --max-writes-per-key 2 --key-count 1; is_blind
 
 refuses 'name it with -w'
 refuses 'expected one of lin-kv, echo' -w gossip

@@ -77,7 +77,8 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
     add(lines, std::move(text), is_ordinary ? LineColour::plain : LineColour::fault);
   }
   if (actor.node.nobody()) return print_step(record.at, actor, lines);
-  const StepNotes notes = actor.source->notes(record);
+  StepNotes notes = actor.source->notes(record);
+  if (!style_.prints_output) notes.printed.clear();
   observe_events(record, actor, notes, lines);
   // In a system that emits no events, different steps can have the same text. So repeats are not
   // collapsed when every message is requested.

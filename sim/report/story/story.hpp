@@ -30,6 +30,7 @@ struct Style {
   bool colour = false;
   bool prints_every_operation = true;  // print each operation and entry, instead of summaries
   bool folds = true;                   // fold repeated steps and repetitive stretches
+  bool prints_output = true;           // print what a program writes to standard error
 };
 
 enum class LineColour : u8 { plain, fault, success };

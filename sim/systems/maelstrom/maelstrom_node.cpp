@@ -11,10 +11,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// Such as `cas key "x", from 1, to 2`.
+/// Such as `cas key "x" from 1 to 2`.
 std::string service_message_text(const maelstrom::Json& body) {
   std::string text = printable(body["type"].get<std::string>());
-  for (const char* field : {"key", "value", "from", "to", "ts", "text"}) {
+  for (const char* field : {"key", "value", "from", "to", "ts", "code"}) {
     if (body.contains(field)) text += fmt::format(" {} {}", field, maelstrom::shown(body[field]));
   }
   return text;
@@ -25,11 +25,12 @@ std::string service_message_text(const maelstrom::Json& body) {
 MaelstromNode::MaelstromNode(const WorldOptions& world, NodeId id)
     : StoreNode(world, id),
       has_plain_timing_(maelstrom::is_plain_run(world)),
-      service_choices_(stream_of(world.seed, id.value, Stream::services)) {}
+      has_opaque_requests_(world.system->traits.has_own_commands),
+      service_seed_(world.seed) {}
 
 void MaelstromNode::fork(u64 number) {
   StoreNode::fork(number);
-  service_choices_.fork(number);
+  service_seed_ = mix64(service_seed_ + number);
 }
 
 // ---- Starts and crashes ---------------------------------------------------------------------
@@ -68,6 +69,7 @@ bool MaelstromNode::is_ready() const {
 void MaelstromNode::before_step(World& world) {
   StoreNode::before_step(world);
   world_ = &world;
+  is_healed_ = world.healed();
 }
 
 void MaelstromNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
@@ -78,9 +80,10 @@ void MaelstromNode::step(const node::Now& now, const node::Input& input, node::E
 
 void MaelstromNode::after_step(World& world, const node::Effects& effects) {
   StoreNode::after_step(world, effects);
-  for (const StoreAction& action : observed().actions) {
+  for (u64 number = 0; const StoreAction& action : observed().actions) {
     if (action.kind == StoreAction::Kind::self_message) server_messages_ += 1;
-    if (action.kind == StoreAction::Kind::post) send_post(world, {action.name, action.value});
+    if (action.kind == StoreAction::Kind::post)
+      send_post(world, {action.name, action.value, number++});
   }
   if (effects.sends.empty()) return;
   server_messages_ += effects.sends.size();
@@ -113,6 +116,12 @@ maelstrom::Services& MaelstromNode::services_of(World& world) {
   return static_cast<MaelstromNode&>(*world.host(NodeId{1}).node).services_;
 }
 
+// They depend on the time, not on earlier calls, so that the shrinker can remove those.
+Prng MaelstromNode::choices_for(const Post& post, VirtualTime now) const {
+  const u64 instant = static_cast<u64>(now.value) * kHostsMax + options().self.value;
+  return stream_of(service_seed_, mix64(instant) + post.number_in_step, Stream::services);
+}
+
 void MaelstromNode::send_post(World& world, const Post& post) {
   // Even a local round trip takes time. Without that, a loop that polls a service would spin.
   constexpr Duration kRoundTripMin = microseconds(400);
@@ -123,7 +132,8 @@ void MaelstromNode::send_post(World& world, const Post& post) {
   if (is_for_service) {
     const NetworkOptions& network = world.links().network().options();
     due = due + std::max(network.delay_min * 2, kRoundTripMin);
-    for (int way = 0; way < 2; ++way) due = due + draw_delay(service_choices_, network);
+    Prng prng = choices_for(post, world.now());
+    for (int way = 0; way < 2; ++way) due = due + draw_delay(prng, network);
     if (network.reorder_ppm == 0) due = last_service_reply_ = std::max(due, last_service_reply_);
     server_messages_ += 2;
   }
@@ -137,8 +147,9 @@ void MaelstromNode::send_post(World& world, const Post& post) {
 std::optional<std::string> MaelstromNode::call_service(const Post& post) {
   const maelstrom::Json message = parse_exact_json(post.message).value();
   const maelstrom::Json& request = message["body"];
-  maelstrom::ServiceAnswer answer = services_of(*world_).handle(
-      post.destination, options().self, request, world_->now(), service_choices_);
+  Prng prng = choices_for(post, world_->now());
+  maelstrom::ServiceAnswer answer =
+      services_of(*world_).handle(post.destination, options().self, request, world_->now(), prng);
   if (answer.body.is_null()) return std::nullopt;
   if (request.contains("msg_id")) answer.body["in_reply_to"] = request["msg_id"];
   std::string reply =
@@ -171,8 +182,18 @@ Instant MaelstromNode::finish_step(const InMemoryStep& step) {
 
 StepNotes MaelstromNode::notes(const StepRecord& record) const {
   StepNotes notes = StoreNode::notes(record);
-  if (record.stepped && !service_calls_.empty()) notes.is_notable = true;
+  if (!record.stepped) return notes;
+  const bool sends_on_timer = std::holds_alternative<DeadlineReached>(record.what) &&
+                              !record.effects->sends.empty() && !is_healed_;
+  if (!service_calls_.empty() || (has_opaque_requests_ && sends_on_timer)) notes.is_notable = true;
   return notes;
+}
+
+// The lines of the clients already have the requests and replies.
+bool MaelstromNode::hides(const StoreAction& action) const {
+  using enum StoreAction::Kind;
+  return has_opaque_requests_ &&
+         (action.kind == request || action.kind == reply || action.kind == timer);
 }
 
 // Most wake-ups only poll, and would drown the story.

@@ -43,11 +43,13 @@ class MaelstromNode final : public StoreNode {
   void on_deadline(const InMemoryStep& step) override;
   Instant finish_step(const InMemoryStep& step) override;
   [[nodiscard]] std::map<std::string, std::string> other_stored_values() const override;
+  [[nodiscard]] bool hides(const StoreAction& action) const override;
 
  private:
   struct Post {
     std::string destination;  // a service, or the id of a node
     std::string message;
+    u64 number_in_step = 0;
   };
   struct ServiceCall {
     std::string service;
@@ -58,21 +60,24 @@ class MaelstromNode final : public StoreNode {
   void take_files();
   void check_send_rate(World& world, const node::Effects& effects);
   void send_post(World& world, const Post& post);
+  [[nodiscard]] Prng choices_for(const Post& post, VirtualTime now) const;
   /// Returns the reply, if there is one.
   std::optional<std::string> call_service(const Post& post);
 
   bool has_plain_timing_;
+  bool has_opaque_requests_;
   std::string files_;                      // as they were at its last start
   std::optional<Unsynced> pending_crash_;  // It has crashed, and `files_` is not yet updated.
   VirtualTime last_broadcast_;
   VirtualTime window_start_;
   i64 excess_sends_ = 0;  // messages sent minus messages received, since `window_start_`
   u64 server_messages_ = 0;
+  bool is_healed_ = false;  // at its last step
 
   World* world_ = nullptr;              // valid during a step
   std::multimap<Instant, Post> posts_;  // A service executes a request when its reply is due.
   Instant last_service_reply_;
-  Prng service_choices_;
+  u64 service_seed_;
   maelstrom::Services services_;
   std::vector<ServiceCall> service_calls_;  // of the last step
 };

@@ -162,6 +162,7 @@ class TestChecks final : public MaelstromChecks {
     if (current_test()->workload == nullptr) {
       MaelstromChecks::check_history(world, force_linearizability_search);
     } else {
+      checked().skip("linearizability", SkipReason::no_feature);
       check_workload(world);
     }
     if (!violation()) record_finding(check_availability(world));

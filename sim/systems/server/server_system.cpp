@@ -173,6 +173,7 @@ class ServerChecks final : public Checks {
 
   void check_workload(const World& world, bool is_complete) {
     const ServerProgram& program = program_of(world.options());
+    checked().skip("linearizability", SkipReason::no_feature);
     maelstrom::WorkloadSettings settings = program.workload_settings;
     settings.is_recorded = is_complete;
     for (Violation& found : program.workload->check(world.history(), settings)) {

@@ -96,6 +96,7 @@ std::vector<std::string> StoreNode::describe_actions(const StepRecord& record,
   if (!record.stepped) return descriptions;
   if (record.booted) descriptions.push_back(describe_store_start(*this));
   for (const StoreAction& action : observed_state_.actions) {
+    if (hides(action)) continue;
     if (include_all || (action.kind == StoreAction::Kind::show && !action.name.empty())) {
       descriptions.push_back(describe_store_action(action));
     }

@@ -48,6 +48,8 @@ class StoreNode : public UserNode {
 
   /// Null while it does not exist.
   [[nodiscard]] AnyStoreNode* store_node() const;
+  /// Whether descriptions leave the action out.
+  [[nodiscard]] virtual bool hides(const StoreAction& /*action*/) const { return false; }
   /// Added to the durable values at each start.
   [[nodiscard]] virtual std::map<std::string, std::string> other_stored_values() const {
     return {};

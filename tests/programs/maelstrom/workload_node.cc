@@ -130,9 +130,8 @@ void serve_registers(const Json& request) {
     if (step[0] == "r") {
       step[2] = state.contains(key) ? state[key][2] : Json{};
     } else if (bug != "first_write_wins" || !state.contains(key) || state[key][0] != version) {
-      // Which node wins a tie then depends on the key.
-      const bool is_reversed = bug == "ties_by_key" && step[1].get<int>() % 2 == 0;
-      state[key] = {version, self.back() * (is_reversed ? -1 : 1), step[2]};
+      const long own_version = state.contains(key) ? state[key][0].get<long>() + 1 : 1;
+      state[key] = {bug == "version_per_key" ? own_version : version, self, step[2]};
     }
   }
   if (bug == "aborts_late" && steps.size() == 4) {

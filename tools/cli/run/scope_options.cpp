@@ -10,10 +10,15 @@
 namespace snowflk::host::cli {
 
 void add_scope_options(CLI::App& command, sim::Scope& scope) {
-  const auto set_nodes = [&scope](const std::string& text) {
+  const auto set_nodes = [&scope, &command](const std::string& text) {
+    const CLI::Option* const maelstrom = command.get_option_no_throw("--maelstrom");
+    const u32 size_max =
+        maelstrom != nullptr && !maelstrom->empty() ? sim::kHostsMax : sim::kNodesMax;
     const auto range = parse_seeds(text);
-    if (!range || range->first < 1 || range->last > sim::kNodesMax) {
-      throw CLI::ValidationError{"--nodes", "expected a size from 1 to 9, or a range such as 3..5"};
+    if (!range || range->first < 1 || range->last > size_max) {
+      throw CLI::ValidationError{
+          "--nodes",
+          fmt::format("expected a size from 1 to {}, or a range such as 3..5", size_max)};
     }
     scope.nodes_min = static_cast<u32>(range->first);
     scope.nodes_max = static_cast<u32>(range->last);

@@ -25,6 +25,9 @@
 namespace snowflk::host::cli {
 namespace {
 
+/// The nodes of Maelstrom's challenges gossip without end, and their libraries log each message.
+bool is_chatty(const sim::WorldOptions& options) { return options.system->traits.has_own_commands; }
+
 /// If clients have more operations than this, the story only counts them.
 constexpr u32 kOperationsPrintedMax = 40;
 
@@ -74,9 +77,9 @@ class StoryPrinter final : public sim::scenario::Watcher {
   void event(const sim::World& world, const sim::StepRecord& record) override {
     // Show every message in shrunk runs, which have no workload clients and few events.
     constexpr u64 kShortRunEventsMax = 200;
-    story_.set_prints_all_messages(is_verbose_ ||
-                                   (!world.healed() && world.options().workload.clients == 0 &&
-                                    world.counters().events <= kShortRunEventsMax));
+    const bool is_short = !world.healed() && world.options().workload.clients == 0 &&
+                          world.counters().events <= kShortRunEventsMax;
+    story_.set_prints_all_messages(is_verbose_ || (is_short && !is_chatty(world.options())));
     story_.observe(record, sim::story::actor_of(world, record.node), world.history());
     print();
   }
@@ -132,7 +135,8 @@ sim::story::Style style_of(const LoadedScenario& loaded, u64 seed, bool is_verbo
   return sim::story::Style{
       .colour = should_use_colour(),
       .prints_every_operation = is_verbose || options.workload.operations <= kOperationsPrintedMax,
-      .folds = !is_verbose};
+      .folds = !is_verbose,
+      .prints_output = is_verbose || !is_chatty(options)};
 }
 
 void print_title(const LoadedScenario& loaded, u64 seed, Output& out) {

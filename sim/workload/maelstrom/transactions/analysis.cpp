@@ -146,9 +146,12 @@ void TxnAnalysis::report_cycle(std::span<const DependencyEdge> cycle) {
   std::ranges::rotate(steps, std::ranges::min_element(steps, {}, &DependencyEdge::from));
   const bool needs_final_state =
       std::ranges::count(steps, Dependency::last_write, &DependencyEdge::kind) != 0;
+  const auto is_final = [&](auto& step) { return !transactions[step.from].call.round().empty(); };
   report(Isolation::read_uncommitted, name_of_cycle(steps),
          fmt::format("each of {} transactions must come before the next", steps.size()), {},
-         needs_final_state ? "it does not know the order of blind writes" : "");
+         needs_final_state || std::ranges::any_of(steps, is_final)
+             ? "it does not read the final state"
+             : "");
   std::string details;
   for (std::size_t at = 0; at < steps.size(); ++at) {
     const Call& call = transactions[steps[at].from].call;
