@@ -10,7 +10,7 @@ constexpr Duration kDeadPeerTimeoutMean = milliseconds(700);
 constexpr Duration kPartitionTimeoutMean = milliseconds(600);
 
 // A token packs a pair index and an epoch into a single event argument.
-constexpr u64 kPairBits = 8;
+constexpr u64 kPairBits = 10;
 constexpr u64 make_stream_token(u64 pair, u64 epoch) { return epoch << kPairBits | pair; }
 constexpr u64 token_pair_index(u64 token) { return token & ((1U << kPairBits) - 1); }
 constexpr u64 token_epoch(u64 token) { return token >> kPairBits; }

@@ -18,9 +18,12 @@ class ClientNames {
     std::uint64_t message_id = 0;
   };
 
+  /// So many clients take turns, even if the node answers at once.
+  explicit ClientNames(std::size_t clients_min) : clients_min_(clients_min) {}
+
   Sender assign(std::uint64_t request) {
     std::uint64_t client = request;
-    if (idle_.size() > 1) {  // At least two clients take turns, even if the node answers at once.
+    if (idle_.size() >= clients_min_) {
       client = idle_.front();
       idle_.pop_front();
     }
@@ -36,6 +39,7 @@ class ClientNames {
   }
 
  private:
+  std::size_t clients_min_;
   std::map<std::uint64_t, std::vector<std::uint64_t>> requests_;
   std::deque<std::uint64_t> idle_;
 };

@@ -348,7 +348,7 @@ class ProgramNode final : public sim::MaelstromProgram {
   std::string input_;                         // the lines for the next step
   std::map<u64, OperationState> operations_;  // by request id
   std::string last_error_;                    // in a reply to a client
-  ClientNames clients_;
+  ClientNames clients_{current_test() && current_test()->clients(nodes_) <= nodes_ ? 1U : 2U};
   DiskService disk_;
   NodeProcess process_;
 };

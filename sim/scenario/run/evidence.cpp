@@ -10,6 +10,7 @@
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/workload/commands/answer_counts.hpp"
 #include "snowflk/any_machine.hpp"
+#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -36,8 +37,9 @@ std::string operation_kind(std::span<const Bytes> words) {
 
 void warn_if_unreplicated(const World& world, Evidence& evidence) {
   constexpr u64 kAnswersMin = 20;
-  if (world.size() == 1 || world.system().traits.has_own_commands ||
-      world.links().network().counters().sent != 0 ||
+  const AnyProtocol* const code = world.options().user_code;
+  const bool may_use_services = code != nullptr && code->maelstrom_faults != nullptr;
+  if (world.size() == 1 || may_use_services || world.links().network().counters().sent != 0 ||
       evidence.all_operations().answered < kAnswersMin) {
     return;
   }

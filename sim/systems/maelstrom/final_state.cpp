@@ -31,6 +31,8 @@ Call send_final_request(RunState& run, NodeId node, const std::vector<std::strin
 /// Returns the first request without an answer, if there is one.
 std::optional<Call> read_each_node(RunState& run, const WorkloadSpec& workload,
                                    std::string_view round) {
+  // A node may cache for a while, and Maelstrom repeats a poll for up to 10 s.
+  constexpr Duration kFirstPause = milliseconds(125);
   if (workload.make_final_reader == nullptr) return std::nullopt;
   if (!workload.reads_final_state_once) MaelstromNode::services_of(run.change()).stop_staleness();
   const History before = run.world.history();
@@ -38,7 +40,12 @@ std::optional<Call> read_each_node(RunState& run, const WorkloadSpec& workload,
     if (!run.world.is_up(node)) continue;
     const std::unique_ptr<FinalReader> reader = workload.make_final_reader(before);
     std::optional<Call> last;
+    Duration pause = kFirstPause;
     while (const auto request = reader->next(last ? &*last : nullptr)) {
+      const bool is_retry =
+          last && last->function() == request->function && last->argument() == request->argument;
+      if (is_retry && round == kFinalRound && !run.run_for(pause)) return last;
+      pause = is_retry ? pause * 8 : kFirstPause;
       last =
           send_final_request(run, node, words_of(*request, std::string{round} + node_name(node)));
       if (!last->is_ok()) return last;

@@ -69,7 +69,9 @@ std::string MaelstromChecking::violation_notes(const Violation& violation) const
     return violation.details +
            "the rule: A node follows Maelstrom's protocol (docs/test/MAELSTROM.md).\n";
   }
-  if (violation.property == "message_storm") return violation.details;
+  if (violation.property == "message_storm" || violation.property == "spinning_node") {
+    return violation.details + "note: Maelstrom does not check this: it only runs slowly.\n";
+  }
   if (violation.property != "convergence") return StoreChecking::violation_notes(violation);
   return violation.details +
          "the rule: The nodes answer their clients at the start, and after the faults stop.\n" +

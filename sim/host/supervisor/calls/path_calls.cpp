@@ -66,7 +66,8 @@ InodePtr prepare_regular_file(Thread& thread, const Location& location, int flag
     return copy;
   }
   if (inode->is_outside()) {
-    if (writes && (flags & O_TRUNC) == 0 && inode->size() != 0) refuse_outside_change(*inode);
+    const int replacing = thread.machine().restarts_outside_logs ? O_TRUNC | O_APPEND : O_TRUNC;
+    if (writes && (flags & replacing) == 0 && inode->size() != 0) refuse_outside_change(*inode);
     if (writes) return create_at(thread, location, inode->mode);
     files.contents_of(*inode);
     return inode;

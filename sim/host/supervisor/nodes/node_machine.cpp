@@ -94,6 +94,7 @@ NodeMachine::NodeMachine(Tracer& tracer, const SystemImage& system, const NodeRe
   hardware.monotonic_offset = seconds(100) + offset;
   machine_.last_id = static_cast<int>(start.node * u64{10'000} + start.load_seed % 5'000);
   machine_.back_off_max = start.polling_pause;
+  machine_.restarts_outside_logs = true;
   machine_.handle_call = dispatch_call;
   machine_.interleaver = &interleaver_;
   timeline_.now = start.now;

@@ -210,6 +210,8 @@ struct Machine {
   ThreadPtr current;
   Interleaver* interleaver = nullptr;  // Without one, threads switch only at system calls.
   Duration back_off_max = milliseconds(1);
+  /// Whether a real file that is opened for appending begins empty, as if no real run had left it.
+  bool restarts_outside_logs = false;
   bool is_step_scheduled = false;
   VirtualTime calls_paid_until;  // when its calls so far would have ended at the sustained rate
   Instant last_clock_reading = kDistantPast;

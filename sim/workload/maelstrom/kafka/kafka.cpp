@@ -95,7 +95,7 @@ class KafkaFinalReader final : public FinalReader {
   }
 
   std::optional<Request> next(const Call* last) override {
-    constexpr u32 kEmptyPollsMax = 3;
+    constexpr u32 kEmptyPollsMax = 4;
     if (last == nullptr || last->function() != "poll") return next_keys();
     bool has_advanced = false;
     for (const auto& [key, offset] : highest_offsets(*last, positions_)) {
