@@ -179,12 +179,13 @@ swarm 0 1..3 'echo >boot.log; sync boot.log; exec maelstrom_node'; says crashes=
 carries_any_message
 reports_undefined_behavior
 reports 0 system 'prints: alarm' --verbose; [ ! -e written.log ]
+echo old >requests.log; reports 0 log verdict=pass; [ "$(cat requests.log)" = old ]
 reports 8 udp 'only TCP is simulated'
 reports 7 spin 'runs without waiting' --node-timeout 1s; says 'in misbehave'
 reports 7 idle_loop 'runs without waiting'; says 'in misbehave'
 reports 7 stuck 'is deadlocked'; says 'a lock or a condition'
 reports 7 abort 'was killed by SIGABRT'; says 'last words'
-reports 7 exit 'exited with code 1'; says lin-kv
+reports 1 exit 'exited with code 1'; says 'name it with -w'
 reports 3 panic 'panicked at log.rs:7'
 reports 4 flood 'floods the network with gossip'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
@@ -195,9 +196,10 @@ reports 3 text 'which is not a JSON object'
 reports 3 joined 'two messages share the line'; says 'xxx"}}{"src"'
 calls_n0_by_its_name
 reports 3 names 'with --node-count, the names begin with n0'
-reports 3 service "uses Maelstrom's seq-kv service"
+reports 0 service 'seq-kv answers its read key 1 with error code 20' --verbose
+reports 3 anonymous 'as "src", which must be a node'
 reports 3 stranger 'a node from n1 to n3'
-reports 3 broadcast "runs only Maelstrom's lin-kv workload"
+reports 1 broadcast 'name it with -w'
 reports 3 wrong_id 'the msg_id of its request'
 reports 3 disagree 'two steps disagree on `x`'
 swarm 4 1 'python3 odd.py silent' --nodes 3; says 'hold: node 3 has not answered init'

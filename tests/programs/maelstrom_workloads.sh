@@ -5,8 +5,6 @@
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
-cp "$top"/tests/programs/maelstrom/*.py .
-
 declare -A options_of=(
   [echo]='--node-count 1 --time-limit 10'
   [unique-ids]='--node-count 3 --time-limit 3 --rate 1000 --availability total --nemesis partition'
@@ -40,15 +38,77 @@ refuses() {  # refuses TEXT OPTION...
   exits 1 snowflk sim swarm --seeds 2 --maelstrom 'workload_node broadcast' "${@:2}"
   says "$1"
 }
+# floods TOPOLOGY NODES MESSAGES HOPS: a flood takes MESSAGES, which is the sum of all degrees minus
+# one for each node but the first. HOPS is the longest distance between two nodes.
+floods() {
+  green snowflk sim swarm --seeds 1 --maelstrom 'workload_node broadcast floods' -w broadcast \
+    --topology "$1" --node-count "$2" --latency 100 --rate 200 --time-limit 3
+  local broadcasts latency
+  broadcasts=$(grep -o 'BROADCAST:[0-9]*' out | cut -d: -f2)
+  says "server_messages=$((broadcasts * $3)) "
+  latency=$(sed -n 's/.*stable_latency_max=\([0-9]*\)ms.*/\1/p' out)
+  ((($4 - 1) * 100 < latency && latency <= $4 * 100)) || fail "the stable latency is $latency ms"
+}
+reports_as_other_systems_do() {
+  local node=(--bin 'workload_node g-set invents' -w g-set --node-count 25 --latency 50)
+  exits 3 snowflk sim swarm --seeds 2..4 --junit report.xml "${node[@]}"
+  grep -q set_contents report.xml
+  local traces=(./*.trace)
+  exits 3 snowflk sim replay "${traces[0]}" --page replay.html "${node[@]}"
+  grep -q '"numbers":\[1,.*,24,0\]' replay.html
+  exits 1 snowflk sim replay "${traces[0]}" --bin 'workload_node g-set invents'
+  says 'needs the options'
+  exits 42 snowflk sim campaign run --seeds 2..4 --out results "${node[@]}"
+  says set_contents
+}
+repeats() {
+  green snowflk sim swarm --seeds 1..6 --twice 100% --maelstrom "workload_node $1" -w "$1" \
+    --node-count 3 --time-limit 2 --nemesis partition
+}
+checks_a_history() {
+  printf '{:process 0, :type :%s, :f :add, :value 2}\n' invoke ok >add.edn
+  exits 8 snowflk sim check -w g-counter add.edn
+  printf '{:process 0, :type :%s, :f :read, :value %s, :final? true}\n' invoke nil ok 2 |
+    cat add.edn - >good.edn
+  green snowflk sim check -w g-counter good.edn
+  sed '$s/2/1/' good.edn >lost.edn
+  exits 3 snowflk sim check -w g-counter lost.edn --json
+  json_holds 'property == "counter_bounds"'
+  exits 1 snowflk sim check -w kafka good.edn
+  says 'good.edn:1: expected an operation of kafka'
+}
+checks_the_client_of_a_server() {  # The server counts in memory, so an id repeats after a restart.
+  cat >ids.py <<'PYTHON'
+import itertools, json, os, select, socket, sys
+if sys.argv[1] == "serve":
+    listener = socket.create_server(("", 7000))
+    for count in itertools.count():
+        with listener.accept()[0] as connection:
+            connection.send(b"%d" % count)
+while not select.select([0], [], [], 0.2)[0]:
+    event = {"process": 0, "f": "generate"}
+    print(json.dumps({**event, "type": "invoke"}), flush=True)
+    try:
+        with socket.create_connection((os.environ["SIM_PEERS"].split(",")[0], 7000), 1) as server:
+            event.update(type="ok", value=int(server.recv(20)))
+    except (OSError, ValueError):
+        event.update(type="fail")
+    print(json.dumps(event), flush=True)
+PYTHON
+  exits 3 snowflk sim swarm --seeds 1..5 --nodes 1 --server "python3 $PWD/ids.py serve" \
+    --client "python3 $PWD/ids.py ask" -w unique-ids
+  says 'two requests get the id'
+}
 
 run_table "${2:-}" 3<<'END'
 passes echo
 finds 3 'echo truncates' 'the echo of "Please echo 1'
 finds 4 'echo ignores_one' 'an echo is not answered'
-finds 3 'echo panics' 'panicked at log.rs:7'
+finds 3 'echo panics' 'panicked at log.rs:7'; is_blind
 
 passes unique-ids
 passes unique-ids --node-count 2 --time-limit 5 --nemesis kill,pause
+passes 'unique-ids forwards'
 finds 3 'unique-ids no_node' 'two requests get the id'
 finds 3 'unique-ids milliseconds' 'two requests get the id'
 finds 3 'unique-ids no_start' 'two requests get the id' --node-count 2 --nemesis kill
@@ -91,6 +151,16 @@ finds 3 'txn-list-append no_cas' 'strict-serializable forbids'
 finds 3 'txn-list-append stale_reads' 'G-single-realtime'; says 'returns before T'
 finds 3 'txn-list-append aborts_late' 'forbids G1a'
 finds 3 'txn-list-append drops_old_keys' 'G-single-realtime' --node-count 1 --max-writes-per-key 2 --key-count 1; is_blind
+
+floods line 5 4 4
+floods grid 25 56 8
+floods tree4 21 20 4
+reports_as_other_systems_do
+repeats broadcast
+repeats kafka
+checks_a_history
+checks_the_client_of_a_server
+green snowflk sim swarm --seeds 1..4 --maelstrom maelstrom_node -w lin-kv --time-limit 5 --rate 50; says crashes=0
 
 refuses 'name it with -w'
 refuses 'expected one of lin-kv, echo' -w gossip

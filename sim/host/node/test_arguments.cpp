@@ -1,7 +1,7 @@
 #include "sim/host/node/test_arguments.hpp"
 
-#include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <ranges>
 
 #include <fmt/format.h>
@@ -34,10 +34,13 @@ class TestArgumentReader {
   template <class Number>
   Number number(const std::string& flag, Number fallback, Number low, Number high) {
     if (!arguments_.contains(flag)) return fallback;
-    const std::string_view text = arguments_[flag];
-    Number value{};
-    const auto [end, code] = std::from_chars(text.begin(), text.end(), value);
-    if (code == std::errc{} && end == text.end() && low <= value && value <= high) return value;
+    const char* const text = arguments_[flag].c_str();
+    char* end = nullptr;
+    const double value = std::strtod(text, &end);
+    if (end != text && *end == '\0' && low <= value && value <= high &&
+        (std::is_floating_point_v<Number> || value == std::floor(value))) {
+      return static_cast<Number>(value);
+    }
     reject(flag, fmt::format("a number from {} to {}", low, high));
     return fallback;
   }

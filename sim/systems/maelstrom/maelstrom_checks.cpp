@@ -72,6 +72,10 @@ std::string MaelstromChecking::violation_notes(const Violation& violation) const
   if (violation.property == "message_storm" || violation.property == "spinning_node") {
     return violation.details + "note: Maelstrom does not check this: it only runs slowly.\n";
   }
+  if (violation.property == "no_exception") {
+    return StoreChecking::violation_notes(violation) +
+           "note: Maelstrom does not check this: it does not read standard error.\n";
+  }
   if (violation.property != "convergence") return StoreChecking::violation_notes(violation);
   return violation.details +
          "the rule: The nodes answer their clients at the start, and after the faults stop.\n" +

@@ -110,6 +110,8 @@ def misbehave(message):
         print("hello", flush=True)
     elif how == "service":
         register.send(message["dest"], "seq-kv", {"type": "read", "key": 1})
+    elif how == "anonymous":
+        register.send("", "n2", {"type": "hello"})
     elif how == "stranger":
         register.send(message["dest"], "n9", {"type": "hello"})
     elif how == "broadcast":

@@ -1,7 +1,7 @@
 // The least that passes each of Maelstrom's workloads, so that planted bugs have a control. Nodes
 // either send each other their whole state, or keep it all in one key of a service.
 //
-// usage: workload_node WORKLOAD [BUG]
+// usage: workload_node WORKLOAD [BUG]   `floods` and `forwards` are variants, not bugs.
 #include <poll.h>
 #include <unistd.h>
 
@@ -91,8 +91,19 @@ void merge(const Json& message) {
   send(message["src"], {{"type", "has"}, {"state", state}});
 }
 
+/// Passes each new element on to all other neighbours, once.
+void flood(const Json& request) {
+  const Json& element = request["body"]["message"];
+  if (request["body"].contains("msg_id")) reply(request);
+  if (!state.emplace(element.dump(), element).second) return;
+  for (const std::string& peer : peers) {
+    if (peer != request["src"]) send(peer, {{"type", "broadcast"}, {"message", element}});
+  }
+}
+
 void serve_set(const Json& request) {
   const Json& body = request["body"];
+  if (bug == "floods" && body["type"] == "broadcast") return flood(request);
   if (body["type"] != "read") {
     const Json& element = body[workload == "g-set" ? "element" : "message"];
     state[element.dump()] = element;
@@ -244,9 +255,15 @@ void receive(const Json& message) {
     peers = body["node_ids"];
     std::erase(peers, self);
     reply(message);
+  } else if (body["type"] == "topology") {
+    if (bug == "floods") peers = body["topology"][self];
+    reply(message);
+  } else if (body["type"] == "write") {
+    reply(message, {{"type", "error"}, {"code", 10}});
+  } else if (bug == "forwards" && self != "n0") {
+    std::cout << Json{{"src", message["src"]}, {"dest", "n0"}, {"body", body}} << std::endl;
   } else {
-    if (body["type"] == "write") return reply(message, {{"type", "error"}, {"code", 10}});
-    body["type"] == "topology" ? reply(message) : serve(message);
+    serve(message);
   }
 }
 
@@ -271,6 +288,6 @@ int main(int count, char** arguments) {
     }
     if (microseconds_now() < next_gossip || state.empty()) continue;
     next_gossip = microseconds_now() + kGossipMicroseconds;
-    if (bug != "no_gossip" && workload != "kafka") gossip();
+    if (bug != "no_gossip" && bug != "floods" && workload != "kafka") gossip();
   }
 }

@@ -122,6 +122,8 @@ std::vector<CommandHelp> run_command_help() {
          "Searches on all cores, and saves the corpus for the next hunt."},
         {"sim hunt --maelstrom ./my-raft", "Tests an unmodified Maelstrom node.",
          RequiredTarget::store},
+        {"sim hunt --maelstrom ./node -w broadcast --nemesis partition",
+         "Tests a node for another of Maelstrom's workloads.", RequiredTarget::store},
         {"sim hunt --server ./start.sh --client resp:7000",
          "Tests an unmodified server that speaks Redis's protocol.", RequiredTarget::store}},
        exit_codes_of_run_commands(

@@ -108,6 +108,24 @@ const TxnWrite* TxnAnalysis::check_read_value(u32 reader, u32 key, i64 value, bo
   return &found->second;
 }
 
+void TxnAnalysis::note_update(u32 transaction, u32 key, std::optional<i64> last) {
+  const u32 first = updaters_.emplace(std::pair{key, last}, transaction).first->second;
+  if (first == transaction) return;
+  report(Isolation::snapshot, "lost-update",
+         fmt::format("two transactions read the same version of key {}, and both write it",
+                     keys[key].name),
+         {first, transaction});
+}
+
+void TxnAnalysis::check_not_own(u32 reader, u32 key, i64 value) {
+  const auto write = keys[key].writes.find(value);
+  if (write == keys[key].writes.end() || write->second.transaction != reader) return;
+  report(
+      Isolation::read_committed, "future-read",
+      fmt::format("a transaction reads {} in key {} before it writes that", value, keys[key].name),
+      {reader});
+}
+
 void TxnAnalysis::depend(const DependencyEdge& edge) {
   if (edge.from == edge.to || transactions[edge.from].call.has_failed() ||
       transactions[edge.to].call.has_failed()) {

@@ -41,6 +41,10 @@ class TxnAnalysis {
               const std::vector<u32>& involved, std::string_view blind_spot = {});
   /// Checks that transaction `reader` may read `value`. Returns its write, or null.
   const TxnWrite* check_read_value(u32 reader, u32 key, i64 value, bool is_latest);
+  /// Call if `transaction` reads a key, which ends with `last`, and then writes it.
+  void note_update(u32 transaction, u32 key, std::optional<i64> last);
+  /// Call if `reader` reads `value` before any write of its own to that key.
+  void check_not_own(u32 reader, u32 key, i64 value);
   /// Ignores an edge of a transaction with itself, or with one that has failed.
   void depend(const DependencyEdge& edge);
   /// Returns the first anomaly, or else the worst kind of cycle.
@@ -56,6 +60,7 @@ class TxnAnalysis {
   void report_cycle(std::span<const DependencyEdge> cycle);
 
   std::vector<DependencyEdge> edges_;
+  std::map<std::pair<u32, std::optional<i64>>, u32> updaters_;  // by key and version
   std::optional<Violation> anomaly_;
 };
 

@@ -19,15 +19,22 @@ struct LongestRead {
 void check_own_view(TxnAnalysis& analysis, u32 number) {
   struct View {
     bool is_whole = false;
+    bool has_appended = false;
     std::vector<i64> values{};
   };
   std::map<u32, View> views;
   for (const auto& [key, is_write, values] : analysis.transactions[number].accesses) {
     View& view = views[key];
     if (is_write) {
+      if (view.is_whole && !view.has_appended) {
+        analysis.note_update(
+            number, key, view.values.empty() ? std::nullopt : std::optional{view.values.back()});
+      }
       view.values.push_back(values[0]);
+      view.has_appended = true;
       continue;
     }
+    if (!view.has_appended && !values.empty()) analysis.check_not_own(number, key, values.back());
     const bool has_size =
         view.is_whole ? values.size() == view.values.size() : values.size() >= view.values.size();
     if (!has_size || !std::ranges::equal(std::span{values}.last(view.values.size()), view.values)) {
@@ -37,7 +44,7 @@ void check_own_view(TxnAnalysis& analysis, u32 number) {
                       analysis.keys[key].name),
           {number});
     }
-    view = {true, values};
+    view = {true, view.has_appended, values};
   }
 }
 

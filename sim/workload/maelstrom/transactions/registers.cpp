@@ -34,6 +34,7 @@ class RegisterAnalysis {
     for (const auto& [key, is_write, values] : accesses) {
       const Version version = version_of(key, values);
       const auto [view, is_first] = views.emplace(key, version);
+      if (!is_write && is_first && version) analysis_.check_not_own(number, key, *version);
       if (!is_write && is_first) add_read(number, key, first_reads[key] = version);
       if (!is_write && !is_first) check_repeated_read(number, key, view->second, version);
       view->second = version;
@@ -41,8 +42,9 @@ class RegisterAnalysis {
       u64& first_seen = versions_[key][version].first_seen;
       first_seen = std::min(first_seen, call->returned_event);
       if (!is_write || analysis_.keys[key].writes.at(*version).is_intermediate) continue;
-      if (first_reads.contains(key))
-        order(key, first_reads[key], *version, Dependency::write_write);
+      if (!first_reads.contains(key)) continue;
+      order(key, first_reads[key], *version, Dependency::write_write);
+      analysis_.note_update(number, key, first_reads[key]);
     }
   }
 
@@ -103,11 +105,6 @@ class RegisterAnalysis {
     const TxnWrite* const write = analysis_.check_read_value(reader, key, *version, true);
     if (write == nullptr) return;
     analysis_.depend({write->transaction, reader, Dependency::write_read, key, *version});
-    if (write->transaction != reader) return;
-    analysis_.report(Isolation::read_committed, "future-read",
-                     fmt::format("a transaction reads {} in key {} before it writes that", *version,
-                                 analysis_.keys[key].name),
-                     {reader});
   }
 
   void check_repeated_read(u32 reader, u32 key, Version expected, Version version) {
