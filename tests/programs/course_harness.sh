@@ -67,7 +67,28 @@ write_solution 2018/src ''
 write_solution 2020/src ../
 write_solution '2024 labs/src' 6.5840/
 printf 'module 6.5840\ngo 1.15\n' >'2024 labs/src/go.mod'
-for solution in 2018 2020 '2024 labs'; do tests_solution "$solution"; done
+
+# Its ApplyMsg has no SnapshotValid, so Snapshot must not be called. It has only SaveRaftState.
+sed -i 's/, SnapshotValid bool/ bool/; /SnapshotValid: true/d
+  /^func (raft \*Raft) Snapshot/a panic("this Raft cannot apply a snapshot")
+  s/SaveStateAndSnapshot(.*/SaveRaftState(state.Bytes())/' 2020/src/raft/raft.go
+sed -i 's/Save\((\|StateAndSnapshot\)/save\1/' 2020/src/raft/persister.go
+
+# Its ApplyMsg has Index and UseSnapshot in the place of CommandIndex and CommandValid.
+cp -r 2020 2017
+sed -i 's/CommandValid: true, //; s/CommandValid/UseSnapshot/; s/CommandIndex/Index/
+  s/ApplyMsg{}/ApplyMsg{UseSnapshot: true}/' 2017/src/raft/raft.go
+
+# It follows each snapshot with an older one, which CondInstallSnapshot refuses, and an old command.
+write_solution 2021/src 6.824/
+printf 'module 6.824\ngo 1.15\n' >2021/src/go.mod
+sed -i '/SnapshotValid: true/a apply <- ApplyMsg{SnapshotValid: true}
+  /SnapshotValid: true/a apply <- ApplyMsg{CommandValid: true, CommandIndex: applied}
+  $a func (*Raft) CondInstallSnapshot(_, index int, _ []byte) bool { return index > 0 }' \
+  2021/src/raft/raft.go
+sed -i 's/Save(/save(/' 2021/src/raft/persister.go
+
+for solution in 2017 2018 2020 2021 '2024 labs'; do tests_solution "$solution"; done
 
 exits 1 snowflk sim new --kind rpc-raft --from missing other
 exits 1 snowflk sim new --from 2018 go other

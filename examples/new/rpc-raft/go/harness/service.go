@@ -152,6 +152,12 @@ func commonFields(own reflect.Value) (applied ApplyMessage) {
 			to.FieldByIndex(field.Index).Set(from.Convert(field.Type))
 		}
 	}
+	// Before 2018, a command had an Index, and a snapshot set UseSnapshot. Some solutions keep that.
+	if index := own.FieldByName("Index"); index.CanInt() && !own.FieldByName("CommandValid").IsValid() {
+		isSnapshot := own.FieldByName("UseSnapshot")
+		applied.CommandValid = !isSnapshot.IsValid() || isSnapshot.IsZero()
+		applied.CommandIndex = int(index.Int())
+	}
 	return applied
 }
 
