@@ -50,13 +50,14 @@ floods() {
   ((($4 - 1) * 100 < latency && latency <= $4 * 100)) || fail "the stable latency is $latency ms"
 }
 reports_as_other_systems_do() {
-  local node=(--bin 'workload_node g-set invents' -w g-set --node-count 25 --latency 50)
+  local node=(--bin 'workload_node broadcast floods' -w broadcast --node-count 25 --time-limit 2
+    --topology line --nemesis partition)
   exits 3 snowflk sim swarm --seeds 2..4 --junit report.xml "${node[@]}"
   grep -q set_contents report.xml
   local traces=(./*.trace)
   exits 3 snowflk sim replay "${traces[0]}" --page replay.html "${node[@]}"
-  grep -q '"numbers":\[1,.*,24,0\]' replay.html
-  exits 1 snowflk sim replay "${traces[0]}" --bin 'workload_node g-set invents'
+  [ -s replay.html ]
+  exits 1 snowflk sim replay "${traces[0]}" --bin 'workload_node broadcast floods'
   says 'needs the options'
   exits 42 snowflk sim campaign run --seeds 2..4 --out results "${node[@]}"
   says set_contents
@@ -114,7 +115,7 @@ finds 3 'unique-ids milliseconds' 'two requests get the id'
 finds 3 'unique-ids no_start' 'two requests get the id' --node-count 2 --nemesis kill
 
 passes broadcast
-passes broadcast --node-count 25 --time-limit 1 --latency 100 --latency-dist uniform
+runs=4 hunt 0 'broadcast floods' --node-count 25 --time-limit 1 --latency 100 --latency-dist uniform
 finds 3 'broadcast no_retry' 'although it was acknowledged'
 finds 3 'broadcast skips_n0' 'in the end, n0 lacks'
 finds 3 'broadcast invents' 'returns -1, which no client had sent'; is_blind

@@ -147,7 +147,10 @@ Finding check_availability(const World& world) {
 
 class TestChecks final : public MaelstromChecks {
  public:
-  using MaelstromChecks::MaelstromChecks;
+  explicit TestChecks(const WorldOptions& options) : MaelstromChecks(options) {
+    if (current_test()->workload == nullptr) return;
+    checked().skip("linearizability", SkipReason::no_feature);
+  }
   [[nodiscard]] std::unique_ptr<Checks> clone() const override {
     return std::make_unique<TestChecks>(*this);
   }
@@ -162,7 +165,6 @@ class TestChecks final : public MaelstromChecks {
     if (current_test()->workload == nullptr) {
       MaelstromChecks::check_history(world, force_linearizability_search);
     } else {
-      checked().skip("linearizability", SkipReason::no_feature);
       check_workload(world);
     }
     if (!violation()) record_finding(check_availability(world));
