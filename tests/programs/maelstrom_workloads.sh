@@ -17,6 +17,9 @@ declare -A options_of=(
     --consistency-models read-committed --nemesis partition'
   [txn-list-append]='--node-count 2 --time-limit 3 --rate 100'
 )
+# shellcheck disable=SC2034  # The table uses them.
+dirty_reads=(--node-count 2 --nemesis partition --consistency-models read-uncommitted) \
+  short_lived_keys=(--node-count 1 --max-writes-per-key 2 --key-count 1)
 
 hunt() {  # hunt EXIT 'WORKLOAD [BUG]' OPTION...
   local options workload=${2%% *}
@@ -142,7 +145,7 @@ finds 3 'kafka local_commits' 'was committed later'; is_blind
 
 passes txn-rw-register
 finds 3 'txn-rw-register no_gossip' 'lacks the acknowledged'; is_blind
-finds 3 'txn-rw-register version_per_key' 'forbids G0' --node-count 2 --nemesis partition --consistency-models read-uncommitted; is_blind
+finds 3 'txn-rw-register version_per_key' 'forbids G0' "${dirty_reads[@]}"; is_blind
 finds 3 'txn-rw-register first_write_wins' 'forbids G1b'
 finds 3 'txn-rw-register aborts_late' 'forbids G1a'
 finds 3 txn-rw-register 'serializable forbids' --node-count 2 --consistency-models serializable
@@ -151,7 +154,7 @@ passes txn-list-append
 finds 3 'txn-list-append no_cas' 'strict-serializable forbids'
 finds 3 'txn-list-append stale_reads' 'G-single-realtime'; says 'returns before T'
 finds 3 'txn-list-append aborts_late' 'forbids G1a'
-finds 3 'txn-list-append drops_old_keys' 'G-single-realtime' --node-count 1 --max-writes-per-key 2 --key-count 1; is_blind
+finds 3 'txn-list-append drops_old_keys' 'G-single-realtime' "${short_lived_keys[@]}"; is_blind
 
 floods line 5 4 4
 floods grid 25 56 8
@@ -161,7 +164,7 @@ repeats broadcast
 repeats kafka
 checks_a_history
 checks_the_client_of_a_server
-green snowflk sim swarm --seeds 1..4 --maelstrom maelstrom_node -w lin-kv --time-limit 5 --rate 50; says crashes=0
+green snowflk sim swarm --seeds 1..4 --bin maelstrom_node -w lin-kv --time-limit 5; says crashes=0
 
 refuses 'name it with -w'
 refuses 'expected one of lin-kv, echo' -w gossip

@@ -113,8 +113,8 @@ OrExit<sim::maelstrom::TestOptions> read_test_options(const TestArguments& argum
   read_workload(reader, test);
   read_load(reader, test, arguments.contains("--concurrency"));
   test.latency = duration_of_seconds(reader.number("--latency", 0.0, 0.0, 10'000.0) / 1000);
-  test.latency_distribution = reader.name("--latency-dist", test.latency_distribution,
-                                          std::array{"constant", "uniform", "exponential"});
+  test.latency_dist = reader.name("--latency-dist", test.latency_dist,
+                                  std::array{"constant", "uniform", "exponential"});
   test.nemesis_interval =
       duration_of_seconds(reader.number("--nemesis-interval", 10.0, 0.001, 3600.0));
   for (const std::string& fault :

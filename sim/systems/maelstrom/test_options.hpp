@@ -19,7 +19,7 @@ struct TestOptions {
   u32 concurrency = 1;
   bool is_concurrency_per_node = true;
   Duration latency{};
-  std::string latency_distribution = "constant";
+  std::string latency_dist = "constant";
   bool has_partitions = false;
   bool has_power_cuts = false;  // Otherwise a restart follows a kill, which keeps all files.
   Duration nemesis_interval = seconds(10);

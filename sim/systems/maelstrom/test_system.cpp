@@ -55,7 +55,7 @@ class TestWorlds final : public StoreWorlds {
   void restrict_options(WorldOptions& options) const override {
     maelstrom_system().worlds->restrict_options(options);
     if (current_test()->workload != nullptr) options.converge_within = kSettlingTime;
-    options.network.has_uniform_delay = current_test()->latency_distribution == "uniform";
+    options.network.has_uniform_delay = current_test()->latency_dist == "uniform";
   }
   [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
     if (scope.stage != Stage::everything) return "--stage does not apply with -w; use --nemesis";

@@ -10,7 +10,7 @@ namespace {
 /// `jitter` stands for the scheduling of real processes.
 NetworkOptions network_of(const TestOptions& test, Duration jitter) {
   constexpr Duration kDelayMin = microseconds(20);
-  if (test.latency_distribution == "constant" || test.latency == Duration{0}) {
+  if (test.latency_dist == "constant" || test.latency == Duration{0}) {
     return {.delay_min = std::max(test.latency, kDelayMin), .delay_mean = jitter};
   }
   return {.reorder_ppm = kMillion, .delay_min = kDelayMin, .delay_mean = test.latency};

@@ -17,7 +17,8 @@ export interface Layout {
 
 /** Places the nodes on an ellipse that fills the area, with n1 at the top. */
 export function layOut(nodes: number, width: number, height: number): Layout {
-  const fraction = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : 0.22;
+  const crowded = Math.min(0.22, 2.4 / nodes);
+  const fraction = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : crowded;
   const size = Math.min(height * fraction, width * fraction * 0.88);
   const margin = size * 0.59;
   const units = Array.from({ length: nodes }, (_, at) => {

@@ -57,7 +57,9 @@ export function historyAt(run: Run, event: number): HTMLElement {
     );
     return element('li', named[call] ? { class: 'named' } : {}, line, bar);
   });
-  const title = calls.some((call) => named[call]) ? 'History (✗: not linearizable)' : 'History';
+  const isOrderWrong = run.head.run.property === 'linearizability';
+  const meaning = isOrderWrong ? 'not linearizable' : 'part of the violation';
+  const title = calls.some((call) => named[call]) ? `History (✗: ${meaning})` : 'History';
   return element(
     'section',
     { class: 'calls' },
