@@ -132,7 +132,9 @@ TEST_CASE("a consumer of Jepsen's kafka test keeps its positions until it gives 
 
 TEST_CASE("a node may keep the highest or the latest commit") {
   const auto commit = [](int offset) {
-    return whole_call("commit_offsets", fmt::format(R"({{"k" {}}})", offset), "nil");
+    const std::string message = fmt::format(R"({{"key" "k" "msg" {}}})", offset);
+    return whole_call("send", message, std::to_string(offset)) +
+           whole_call("commit_offsets", fmt::format(R"({{"k" {}}})", offset), "nil");
   };
   const auto lists = [&](const char* offsets) {
     return verdict_of(kKafka, commit(2) + commit(7) + commit(5) +

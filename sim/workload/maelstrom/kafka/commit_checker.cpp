@@ -1,6 +1,7 @@
 // A node may keep the highest commit of a key or the latest one, and may be stale until the end.
 // For a key without a commit, it may report nothing, 0 or a negative number.
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -14,6 +15,7 @@ constexpr std::string_view kCommitsAreUnchecked = "it never looks at committed o
 struct Commit {
   Call call;
   i64 offset = 0;
+  bool has_message = false;  // A node may ignore a commit of an offset that does not exist.
 };
 
 /// An acknowledged commit that rules out `offset` as the final one, or null.
@@ -23,7 +25,7 @@ const Commit* replacement_of(i64 offset, std::span<const Commit> commits) {
     if (commit.offset == offset) last_return = std::max(last_return, commit.call->returned_event);
   }
   const auto found = std::ranges::find_if(commits, [&](const Commit& commit) {
-    return commit.call.is_ok() && commit.offset > std::max<i64>(offset, 0) &&
+    return commit.call.is_ok() && commit.has_message && commit.offset > std::max<i64>(offset, 0) &&
            commit.call->invoked_event > last_return;
   });
   return found == commits.end() ? nullptr : &*found;
@@ -55,11 +57,15 @@ std::optional<Violation> check_listed(const Call& list, bool is_final, const std
 }  // namespace
 
 std::optional<Violation> check_committed_offsets(const History& history) {
+  std::set<std::pair<std::string, i64>> sent;
+  for (const Call& send : calls_of(history, "send")) {
+    if (send.is_ok()) sent.emplace(send.argument()["key"], send.result());
+  }
   std::map<std::string, std::vector<Commit>> commits;
   for (const Call& call : calls_of(history, "commit_offsets")) {
     const Json offsets = call.argument();
     for (auto item = offsets.begin(); item != offsets.end() && !call.has_failed(); ++item) {
-      commits[item.key()].push_back({call, *item});
+      commits[item.key()].push_back({call, *item, sent.contains({item.key(), *item})});
     }
   }
   for (const bool is_final : {false, true}) {
