@@ -223,8 +223,8 @@ inline constexpr auto kProperties = [] {
      "Once the faults and the clients have stopped, all nodes return the same values within 10 s, "
      "and these include the acknowledged writes.", {}, {33}},
     {"availability", PropertyGroup::maelstrom, "liveness",
-     "The share of requests that succeed is at least that of `--availability`, and every `echo` "
-     "is answered.", {}, {34}},
+     "The share of requests that succeed is at least that of `--availability`, each kind of "
+     "request succeeds at least once, and every `echo` is answered.", {}, {34}},
     {"server_exit", PropertyGroup::clients, "safety",
      "A server neither exits nor crashes by itself. It may after a disk error or on a full disk, "
      "and is then started again. This is checked with `--server`.",

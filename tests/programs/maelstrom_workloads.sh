@@ -69,6 +69,23 @@ repeats() {
   green snowflk sim swarm --seeds 1..6 --twice 100% --maelstrom "workload_node $1" -w "$1" \
     --node-count 3 --time-limit 2 --nemesis partition
 }
+write_scenario() {
+  echo '{"format": 3, "story": "A request.", "script": [{"propose": ["broadcast", "7"], "to": 1},
+    {"run": "1s"}]}' >one.json
+}
+shows_an_indefinite_error() {
+  write_scenario
+  snowflk sim run one.json --bin 'workload_node broadcast never_adds' -w broadcast >out 2>&1 || true
+  says 'error: code 13'
+  grep -qE '^ +0\.[0-9]+ .*does not learn' out || fail 'the client has waited for its timeout'
+}
+checks_its_export() {
+  write_scenario
+  exits 3 snowflk sim run one.json --bin 'workload_node broadcast no_gossip' -w broadcast \
+    --history one.ndjson
+  exits 3 snowflk sim check -w broadcast one.ndjson
+  says 'in the end, n2 lacks 7'
+}
 checks_a_history() {
   printf '{:process 0, :type :%s, :f :add, :value 2}\n' invoke ok >add.edn
   exits 8 snowflk sim check -w g-counter add.edn
@@ -122,6 +139,9 @@ runs=4 hunt 0 'broadcast floods' --node-count 25 --time-limit 1 --latency 100 --
 finds 3 'broadcast no_retry' 'although it was acknowledged'
 finds 3 'broadcast skips_n0' 'in the end, n0 lacks'
 finds 3 'broadcast invents' 'returns -1, which no client had sent'; is_blind
+runs=3 hunt 4 'broadcast never_adds' --node-count 3 --time-limit 2; says 'none of'
+shows_an_indefinite_error
+checks_its_export
 
 passes g-set
 finds 3 'g-set replaces' 'although it was acknowledged'
@@ -141,7 +161,7 @@ finds 3 'pn-counter counts_twice' 'the additions until then allow only'; is_blin
 passes kafka
 finds 3 'kafka no_cas' 'has both'
 finds 3 'kafka polls_after' 'a poll skips offset'
-finds 3 'kafka local_commits' 'was committed later'; is_blind
+finds 3 'kafka local_commits' 'was committed'; is_blind
 
 passes txn-rw-register
 finds 3 'txn-rw-register no_gossip' 'lacks the acknowledged'; is_blind

@@ -72,8 +72,9 @@ void blame_workload(sim::Violation& violation) {
   violation.kind = sim::ViolationKind::mistake;
   violation.property = "workload";
   violation.details +=
-      fmt::format("note: {}.\n", current_test() ? "Check that -w names the workload of this node"
-                                                : sim::kWorkloadHint);
+      fmt::format("note: {}.\n", current_test() && current_test()->workload != nullptr
+                                     ? "Check that -w names the workload of this node"
+                                     : sim::kWorkloadHint);
 }
 
 class ProgramNode final : public sim::MaelstromProgram {
@@ -320,10 +321,12 @@ class ProgramNode final : public sim::MaelstromProgram {
           sim::printable(describe_message_body({}, sim::dump_exact_json(body)), kTextBytesShown);
     }
     if (outcome.kind == ClientOutcome::Kind::unknown) {
-      if (body.contains("text")) {
+      if (sim::is_opaque(state.request)) {
+        host.reply(request, fmt::format("{}{}", sim::kUnknownOutcomePrefix, last_error_));
+      } else if (body.contains("text")) {
         process_.error_output() += fmt::format("snowflk: it replies with {}\n", last_error_);
       }
-      operations_.erase(operation);  // The client times out.
+      operations_.erase(operation);  // A client of lin-kv times out.
       return;
     }
     if (!std::exchange(state.is_answered, true)) clients_.release(client);

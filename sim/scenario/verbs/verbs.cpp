@@ -1,4 +1,5 @@
 #include "sim/scenario/verbs/verbs.hpp"
+#include "sim/base/text/node_names.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -133,8 +134,12 @@ std::string format_step_nodes(const RunState& run, const Step& step) {
 
 std::string format_step_links(const Step& step) {
   std::vector<std::string> names;
+  const auto name = [](const NodeRef& node) {
+    const bool has_n0 = node.number != 0 && !node_named_zero().nobody();
+    return has_n0 ? node_name(NodeId{node.number}) : print(node);
+  };
   for (const LinkRef& link : step.links) {
-    names.push_back(fmt::format("{} -> {}", print(link.from), print(link.to)));
+    names.push_back(fmt::format("{} -> {}", name(link.from), name(link.to)));
   }
   return fmt::format("{}", fmt::join(names, ", "));
 }

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/quantity.hpp"
 #include "sim/base/text/node_names.hpp"
 #include "sim/systems/maelstrom/maelstrom_checks.hpp"
 #include "sim/systems/maelstrom/maelstrom_node.hpp"
@@ -14,17 +15,20 @@ namespace {
 
 using scenario::RunState;
 
+/// A node may ask a service for each key in turn.
+Duration final_timeout() { return seconds(5) + current_test()->latency * 100; }
+
 /// Returns the last attempt, which has not succeeded if there was a violation or no answer.
 Call send_final_request(RunState& run, NodeId node, const std::vector<std::string>& words) {
   constexpr int kAttemptsMax = 3;
-  constexpr Duration kTimeout = seconds(5);
+  const Duration timeout = final_timeout();
   const std::vector<std::string_view> views(words.begin(), words.end());
   for (int attempt = 1;; ++attempt) {
-    const Call call{run.world.history(), run.controls().propose(node, views, kTimeout)};
-    const VirtualTime end = run.world.now() + kTimeout;
+    const Call call{run.world.history(), run.controls().propose(node, views, timeout)};
+    const VirtualTime end = run.world.now() + timeout;
     while (call->outcome == Outcome::pending && run.advance(end)) {
     }
-    if (call.is_ok() || attempt == kAttemptsMax || !run.run_for(kTimeout / 10)) return call;
+    if (call.is_ok() || attempt == kAttemptsMax || !run.run_for(timeout / 10)) return call;
   }
 }
 
@@ -82,9 +86,10 @@ bool read_final_state(RunState& run, VirtualTime limit) {
     const std::optional<Call> unanswered = read_each_node(run, *test.workload, kFinalRound);
     if (run.violation) return false;
     if (unanswered) {
-      report_convergence_failure(run, fmt::format("{} {} a {} three times", unanswered->reader(),
-                                                  unanswered->has_failed() ? "refuses" : "ignores",
-                                                  unanswered->function()));
+      run.fail(ViolationKind::liveness, "convergence",
+               fmt::format(
+                   "in the end, {} fails a {} three times, with an error or by taking more than {}",
+                   unanswered->reader(), unanswered->function(), print(final_timeout())));
       add_thread_states(run.world, *run.violation);
       return false;
     }

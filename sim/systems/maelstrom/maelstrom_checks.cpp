@@ -67,7 +67,8 @@ std::string MaelstromChecking::violation_notes(const Violation& violation) const
   }
   if (violation.property == "interface") {
     return violation.details +
-           "the rule: A node follows Maelstrom's protocol (docs/test/MAELSTROM.md).\n";
+           "the rule: A node follows Maelstrom's protocol for the workload of -w "
+           "(docs/test/MAELSTROM.md).\n";
   }
   if (violation.property == "message_storm" || violation.property == "spinning_node") {
     return violation.details + "note: Maelstrom does not check this: it only runs slowly.\n";

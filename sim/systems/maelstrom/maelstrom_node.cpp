@@ -192,6 +192,7 @@ StepNotes MaelstromNode::notes(const StepRecord& record) const {
 // The lines of the clients already have the requests and replies.
 bool MaelstromNode::hides(const StoreAction& action) const {
   using enum StoreAction::Kind;
+  if (action.kind == reply && action.value.contains(kUnknownOutcomePrefix)) return false;
   return has_opaque_requests_ &&
          (action.kind == request || action.kind == reply || action.kind == timer);
 }

@@ -126,6 +126,24 @@ bool is_whole_test(const World& world) {
   return is_plain_run(world.options()) && world.options().chaos == current_test()->time_limit;
 }
 
+/// A node that never accepts a write cannot lose one. Under faults, a short world may be too short.
+Finding check_each_function_succeeds(const World& world) {
+  constexpr std::size_t kFailuresMin = 3;
+  const bool has_faults = std::ranges::any_of(
+      kFaultClassSpecs, [&](auto& spec) { return world.faults().counted(spec.kind) != 0; });
+  if (world.options().workload.clients == 0 || (has_faults && !is_whole_test(world))) return {};
+  for (const Function& function : current_test()->workload->functions) {
+    std::vector<Call> calls = calls_of(world.history(), function.name);
+    std::erase_if(calls, [](const Call& call) { return call->outcome == Outcome::pending; });
+    if (calls.size() < (is_whole_test(world) ? 1 : kFailuresMin)) continue;
+    if (std::ranges::any_of(calls, &Call::is_ok)) continue;
+    return finding("availability", "never",
+                   fmt::format("none of {} {} requests succeeds", calls.size(), function.name),
+                   {calls[0]});
+  }
+  return std::nullopt;
+}
+
 /// Only a whole test must meet a share below 100 %: a short world may be one long partition.
 Finding check_availability(const World& world) {
   std::vector<Call> calls = calls_of(world.history());
@@ -137,10 +155,14 @@ Finding check_availability(const World& world) {
   const auto successes = static_cast<u64>(std::ranges::count(calls, true, &Call::is_ok));
   if ((is_whole_test(world) || wanted_ppm == kMillion) &&
       successes * kMillion < calls.size() * wanted_ppm) {
-    return finding("availability", "share",
-                   fmt::format("only {} of {} requests succeed, which is below --availability",
-                               successes, calls.size()),
-                   {*failure});
+    const stores::Survives model = fault_model_of(world.options());
+    return finding(
+        "availability", "share",
+        fmt::format(
+            "only {} of {} requests succeed, which is below --availability{}", successes,
+            calls.size(),
+            model.down != 0 || model.pauses ? " (a killed or paused node cannot answer)" : ""),
+        {*failure});
   }
   return std::nullopt;
 }
@@ -166,6 +188,7 @@ class TestChecks final : public MaelstromChecks {
       MaelstromChecks::check_history(world, force_linearizability_search);
     } else {
       check_workload(world);
+      if (!violation()) record_finding(check_each_function_succeeds(world));
     }
     if (!violation()) record_finding(check_availability(world));
     if (is_whole_test(world)) warn(scenario::kStatisticsNote, statistics_of(world));

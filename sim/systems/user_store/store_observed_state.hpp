@@ -33,6 +33,8 @@ inline constexpr u32 kOutsideNetwork = 0;
 /// Begins a command that only the node understands. It becomes a read without a key, whose `value`
 /// is the rest of the command. The result is one line of text.
 inline constexpr std::string_view kOpaqueCommandPrefix = "\xff";
+/// Begins a result of such a command that leaves its outcome open.
+inline constexpr std::string_view kUnknownOutcomePrefix = "error: ";
 inline bool is_opaque(const stores::Request& request) {
   return request.operation == stores::Operation::read && !request.value.empty();
 }

@@ -105,6 +105,7 @@ void serve_set(const Json& request) {
   const Json& body = request["body"];
   if (bug == "floods" && body["type"] == "broadcast") return flood(request);
   if (body["type"] != "read") {
+    if (bug == "never_adds") return reply(request, {{"type", "error"}, {"code", 13}});
     const Json& element = body[workload == "g-set" ? "element" : "message"];
     state[element.dump()] = element;
     return reply(request);

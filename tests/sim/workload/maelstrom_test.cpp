@@ -107,6 +107,7 @@ TEST_CASE("sends and polls agree on one log") {
   CHECK(poll(11, "[[20 2]]") == "pass");
   CHECK(poll(0, "nil") == "pass");
   CHECK(poll(0, "[[20 2]]") == "kafka_log poll-skip");
+  CHECK(poll(0, "[[20 2] [10 1]]") == "kafka_log poll-order");
   CHECK(poll(11, "[[10 1]]") == "kafka_log poll-order");
   CHECK(poll(0, "[[10 2]]") == "kafka_log inconsistent-offsets");
   CHECK(poll(21, "[[30 2]]") == "kafka_log duplicate");

@@ -245,6 +245,8 @@ std::vector<CommandHelp> debugging_command_help() {
        {{Exit::pass, "the history is linearizable"},
         {Exit::usage, "the command line is wrong, or the file is missing or holds no history"},
         {Exit::environment, "a file could not be read or written"},
+        {Exit::safety, "with -w: the history violates a property of its workload"},
+        {Exit::liveness, "with -w echo: a request is not answered"},
         {Exit::linearizability, "the history is not linearizable"},
         {Exit::unfinished, "stopped by --steps or a signal, or inconclusive"}}},
       {"sim tlc",

@@ -17,6 +17,17 @@ const json& event_field(const json& event, const char* name) {
   return found == event.end() ? kAbsent : *found;
 }
 
+std::vector<std::string_view> views_of(const std::vector<std::string>& words) {
+  return {words.begin(), words.end()};
+}
+
+/// The result in an `ok` event.
+json event_result(const json& event) {
+  const json& exported = event_field(event_field(event, "reply"), "status");
+  if (!exported.is_string()) return event_field(event, "value");
+  return parse_exact_json(exported.get<std::string>()).value_or(json{});
+}
+
 // Jepsen writes a kafka operation as a transaction of one step, such as [[:send key [offset msg]]].
 // A consumer is assigned keys, and keeps its positions itself.
 
@@ -98,6 +109,12 @@ ParseStatus WorkloadEvents::invoke(const json& event, const std::string& functio
         process.number));
   }
   maelstrom::Request request{function, event_field(event, "value")};
+  // An export of `sim run --history` has the words themselves.
+  std::vector<std::string> exported{function};
+  for (const json& word : event_field(event, "args")) {
+    exported.push_back(word.is_string() ? word.get<std::string>() : word.dump());
+  }
+  if (exported.size() > 1) request = maelstrom::request_of(views_of(exported));
   json step = workload_ == &maelstrom::kKafka ? kafka_step(request.argument) : json{};
   const bool uses_positions = !step.is_null() && function == "poll";
   if (uses_positions) {
@@ -112,9 +129,8 @@ ParseStatus WorkloadEvents::invoke(const json& event, const std::string& functio
   const bool is_final = event_field(event, "final?") == true || event.contains("poll-ms");
   const std::string mark =
       fmt::format("{}{}", maelstrom::kFinalRound, node.is_string() ? node.get<std::string>() : "");
-  const std::vector<std::string> words = words_of(request, is_final ? mark : "");
-  process.pending =
-      history.invoke(process.number, at, std::vector<std::string_view>(words.begin(), words.end()));
+  const auto words = exported.size() > 1 ? exported : words_of(request, is_final ? mark : "");
+  process.pending = history.invoke(process.number, at, views_of(words));
   return {};
 }
 
@@ -131,7 +147,12 @@ ParseStatus WorkloadEvents::complete(const json& event, Process& process, Instan
     history.complete(id, at, type == "fail" ? Outcome::failed : Outcome::unknown, {});
     return {};
   }
-  json result = function.result_field.empty() ? json{} : event_field(event, "value");
+  json result = event_result(event);
+  if (function.result_field.empty() && !result.is_null()) {
+    if (std::exchange(result, {}) != maelstrom::Call{history, id}.argument()) {
+      return std::unexpected("expected the same value as in the invocation");
+    }
+  }
   const json step = workload_ == &maelstrom::kKafka ? kafka_step(result) : json{};
   if (!step.is_null()) result = kafka_result(function.name, step);
   // Maelstrom records the whole reply to an echo.

@@ -49,7 +49,7 @@ std::optional<Violation> check_listed(const Call& list, bool is_final, const std
   if (newer == nullptr) return std::nullopt;
   return finding(
       "committed_offsets", "lost",
-      fmt::format("key {}: in the end, {} lists {}, although {} was committed later", shown(key),
+      fmt::format("key {}: in the end, {} lists {}, although {} was committed", shown(key),
                   list.reader(), listed.is_null() ? "nothing" : shown(listed), newer->offset),
       {newer->call, list}, kCommitsAreUnchecked);
 }

@@ -57,6 +57,9 @@ class KeyLog {
   [[nodiscard]] LogFinding check_order(const Call& poll, const Json& from,
                                        const Json& pairs) const {
     if (pairs.empty()) return std::nullopt;
+    if (!std::is_sorted(pairs.begin(), pairs.end())) {
+      return wrong("poll-order", "a poll returns its offsets out of order", {poll});
+    }
     auto expected = entries_.lower_bound(from.is_null() ? pairs[0][0] : from);
     for (const Json& pair : pairs) {
       if (expected == entries_.end() || pair[0] < expected->first) {
@@ -173,8 +176,9 @@ std::optional<Violation> check_kafka_log(const History& history) {
     return log.add_poll(poll, pairs);
   };
   if (LogFinding wrong = logs.for_each_result(polls, add)) return wrong;
-  if (LogFinding wrong = logs.for_each_result(polls, std::mem_fn(&KeyLog::check_order)))
+  if (LogFinding wrong = logs.for_each_result(polls, std::mem_fn(&KeyLog::check_order))) {
     return wrong;
+  }
   return logs.check_complete(final_calls_of(history, "poll"));
 }
 

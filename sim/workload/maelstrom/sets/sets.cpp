@@ -35,9 +35,11 @@ Findings check_set(const History& history, const WorkloadSettings& settings) {
   const Elements elements = trace_elements(history);
   if (elements.unsent) {
     const auto& [read, value] = *elements.unsent;
+    const bool loses =
+        std::ranges::any_of(elements.sent, [](auto& it) { return it.second.is_lost(); });
     return {finding("set_contents", "unsent",
                     fmt::format("a read returns {}, which no client had sent", shown(value)),
-                    {read}, "it ignores such values")};
+                    {read}, loses ? "" : "it ignores such values")};
   }
   for (const Call& read : final_calls_of(history, "read")) {
     const std::vector<i64> values = elements_read(read);
