@@ -495,6 +495,9 @@ inline constexpr auto kProperties = [] {
     {"first_operation", PropertyGroup::simulator, "mistake",
      "With `--server`, an operation succeeds before the first fault, and no program fails before "
      "that."},
+    {"workload", PropertyGroup::simulator, "mistake",
+     "A Maelstrom node knows the requests of the workload, and a history of `kafka` or of "
+     "transactions gives a key each value at most once."},
     {"client_output", PropertyGroup::simulator, "mistake",
      "The command of `--client` prints a history, with one event in each line."},
     {"simulator_limit", PropertyGroup::simulator, "limit",

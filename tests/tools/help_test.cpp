@@ -72,7 +72,7 @@ TEST_CASE("a help lists only the exit codes of its command") {
   const auto codes = [&](const std::string& command) {
     return exit_codes_in(snowflk(scratch, command + " --help").out);
   };
-  CHECK(codes("sim check") == "0 1 2 5 8");
+  CHECK(codes("sim check") == "0 1 2 3 4 5 8");
   CHECK(codes("sim campaign run") == "0 1 2 8 42");
   CHECK(codes("status") == "0 1 2 4");
   CHECK(codes("member add") == "0 1 2");

@@ -31,7 +31,7 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 reported_properties() {
   local before='(property|MismatchProperty) =|ViolationKind::\w+,'
   before+='|(efficiency_violation|make_step_violation|snapshot_rule_violation)\(\s*view,'
-  before+='|wrong_at\(now\(\),|\b(wrong|lease_violation|violation_of)\('
+  before+='|wrong_at\(now\(\),|\b(finding|wrong|lease_violation|violation_of)\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
     grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli

@@ -15,6 +15,7 @@
 #include "sim/scenario/file/steps.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -130,6 +131,17 @@ std::optional<ParseError> validate_initial_commits(const Scenario& scenario, u32
 }
 
 constexpr u64 kHashKey = 0x7363656e6172696fULL;
+
+/// The schema has the limit of the engine, and most systems have a lower one.
+std::optional<ParseError> validate_cluster_sizes(const Value& file, const System& system) {
+  for (const std::string key : {"nodes", "nodes_min", "nodes_max"}) {
+    const Value* const size = file.find(key);
+    if (size == nullptr) continue;
+    if (auto error = check(*size, integer_shape(1, system.traits.nodes_max), "$." + key, {}))
+      return error;
+  }
+  return std::nullopt;
+}
 
 /// Checks all members except "script" and "expect". Those two use names that the script defines, so
 /// they are checked later.
@@ -306,6 +318,8 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   scenario.lacks_format = lacks_format;
   scenario.mode = scenario.system().traits.fixed_mode.value_or(scenario.mode);
   names.custom_message_names = custom_message_names(user_code);
+  if (auto failure = validate_cluster_sizes(*file, scenario.system()))
+    return std::unexpected(*failure);
   if (auto failure = validate_top_level(*file, names)) return std::unexpected(*failure);
   read_top_level(*file, scenario);
   if (auto failure = read_scope_keys(*file, scenario)) return std::unexpected(*failure);

@@ -61,11 +61,6 @@ std::optional<ParseError> read_scope_keys(const Value& file, Scenario& scenario)
     const std::string reason = scenario.system().scripts->unsupported_key(key);
     if (file.find(key) != nullptr && !reason.empty()) return error_at_key(file, key, reason);
   }
-  for (const std::string_view key : {"nodes", "nodes_min", "nodes_max"}) {
-    const u32 size_max = scenario.system().traits.nodes_max;
-    if (number_member(file, key, 1U) <= size_max) continue;
-    return error_at_key(file, key, fmt::format("expected an integer from 1 to {}", size_max));
-  }
   Scope& scope = scenario.scope;
   scope.nodes_min = number_member(file, "nodes_min", scope.nodes_min);
   scope.nodes_max = number_member(file, "nodes_max", scope.nodes_max);

@@ -60,7 +60,7 @@ std::unique_ptr<FinalReader> make_single_read(const History& /*history*/) {
 }
 
 Violation repeated_value(const Call& first, const Call& second) {
-  return {.property = "history",
+  return {.property = "workload",
           .kind = ViolationKind::mistake,
           .sentence = fmt::format("a key must get each value only once, but see {}; and {}",
                                   first.text(), second.text())};

@@ -188,7 +188,7 @@ TEST_CASE("each anomaly is forbidden from its model on") {
   check(registers, "lost-update", 2, txns("[[:r 1 nil] [:w 1 1]]", "[[:r 1 0] [:w 1 2]]"));
   check(registers, "G2-item", 3, txns("[[:r 1 nil] [:w 2 1]]", "[[:r 2 nil] [:w 1 1]]"));
   check(registers, "G-single-realtime", 4, txns("[[:w 1 1]]", "[[:w 1 2]]", "[[:r 1 1]]"));
-  CHECK(verdict_of(registers, txns("[[:w 1 1]]", "[[:w 1 1]]")) == "history ");
+  CHECK(verdict_of(registers, txns("[[:w 1 1]]", "[[:w 1 1]]")) == "workload ");
 }
 
 /// A database with multiple versions. A transaction reads the state at its start. With
@@ -236,7 +236,7 @@ History run_on_snapshots(const WorkloadSpec& workload, u64 seed, bool checks_rea
 TEST_CASE("random executions meet the model of their database, and no stronger one") {
   for (const WorkloadSpec* workload : {&kTxnListAppend, &kTxnRwRegister}) {
     int write_skews = 0;
-    for (u64 seed = 1; seed <= 60; ++seed) {
+    for (u64 seed = 1; seed <= 150; ++seed) {
       INFO(workload->name << " seed " << seed);
       CHECK(verdict_of(*workload, run_on_snapshots(*workload, seed, true), "strict-serializable") ==
             "pass");

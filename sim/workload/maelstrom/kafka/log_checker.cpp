@@ -28,23 +28,23 @@ class KeyLog {
     const auto [last, is_first] = last_sends_.emplace(send->process, send);
     const Call previous = std::exchange(last->second, send);
     if (is_first || previous.result() < offset) return std::nullopt;
-    return wrong("send-order",
-                 fmt::format("a client's later send gets the lower offset {}", offset),
-                 {previous, send});
+    return broken_rule("send-order",
+                       fmt::format("a client's later send gets the lower offset {}", offset),
+                       {previous, send});
   }
 
   LogFinding add_poll(const Call& poll, const Json& pairs) {
     for (const Json& pair : pairs) {
       const auto send = is_integer(pair[1]) ? sends_.find(pair[1]) : sends_.end();
       if (send == sends_.end() || poll.precedes(send->second)) {
-        return wrong("unsent",
-                     fmt::format("a poll returns {}, which no client had sent", shown(pair[1])),
-                     {poll});
+        return broken_rule(
+            "unsent", fmt::format("a poll returns {}, which no client had sent", shown(pair[1])),
+            {poll});
       }
       if (send->second.has_failed()) {
-        return wrong("aborted-read",
-                     fmt::format("a poll returns {}, whose send has failed", send->first),
-                     {send->second, poll});
+        return broken_rule("aborted-read",
+                           fmt::format("a poll returns {}, whose send has failed", send->first),
+                           {send->second, poll});
       }
       if (auto wrong = place(poll, pair[0], pair[1])) return wrong;
       readers_[pair[0]].insert(poll.round().empty() ? ""
@@ -58,17 +58,17 @@ class KeyLog {
                                        const Json& pairs) const {
     if (pairs.empty()) return std::nullopt;
     if (!std::is_sorted(pairs.begin(), pairs.end())) {
-      return wrong("poll-order", "a poll returns its offsets out of order", {poll});
+      return broken_rule("poll-order", "a poll returns its offsets out of order", {poll});
     }
     auto expected = entries_.lower_bound(from.is_null() ? pairs[0][0] : from);
     for (const Json& pair : pairs) {
       if (expected == entries_.end() || pair[0] < expected->first) {
-        return wrong("poll-order", fmt::format("a poll goes back to offset {}", pair[0].get<i64>()),
-                     {poll});
+        return broken_rule(
+            "poll-order", fmt::format("a poll goes back to offset {}", pair[0].get<i64>()), {poll});
       }
       if (pair[0] != expected->first) {
-        return wrong("poll-skip", fmt::format("a poll skips offset {}", expected->first),
-                     {expected->second.call, poll});
+        return broken_rule("poll-skip", fmt::format("a poll skips offset {}", expected->first),
+                           {expected->second.call, poll});
       }
       ++expected;
     }
@@ -84,10 +84,11 @@ class KeyLog {
         const bool is_from_start = !reader.starts_with("client");  // A client may resume.
         const std::string mark = std::string{poll.round()} + reader;
         if (!is_unseen && (!is_from_start || readers->second.contains(mark))) continue;
-        return wrong("lost",
-                     fmt::format("in the end, {} lacks the message {} at offset {}", reader,
-                                 entry.message, offset),
-                     {entry.call, poll}, is_unseen ? "" : "it is enough that one client polls it");
+        return broken_rule("lost",
+                           fmt::format("in the end, {} lacks the message {} at offset {}", reader,
+                                       entry.message, offset),
+                           {entry.call, poll},
+                           is_unseen ? "" : "it is enough that one client polls it");
       }
     }
     return std::nullopt;
@@ -99,24 +100,26 @@ class KeyLog {
     Call call;  // the first that has revealed it
   };
 
-  [[nodiscard]] Violation wrong(std::string_view rule, const std::string& text,
-                                const std::vector<Call>& calls,
-                                std::string_view blind_spot = {}) const {
+  [[nodiscard]] Violation broken_rule(std::string_view rule, const std::string& text,
+                                      const std::vector<Call>& calls,
+                                      std::string_view blind_spot = {}) const {
     return finding("kafka_log", rule, fmt::format("key {}: {}", key_, text), calls, blind_spot);
   }
 
   LogFinding place(const Call& call, i64 offset, i64 message) {
     const Entry& entry = entries_.emplace(offset, Entry{message, call}).first->second;
     if (entry.message != message) {
-      return wrong("inconsistent-offsets",
-                   fmt::format("offset {} has both {} and {}", offset, entry.message, message),
-                   {entry.call, call});
+      return broken_rule(
+          "inconsistent-offsets",
+          fmt::format("offset {} has both {} and {}", offset, entry.message, message),
+          {entry.call, call});
     }
     const i64 first = offsets_.emplace(message, offset).first->second;
     if (first == offset) return std::nullopt;
-    return wrong("duplicate",
-                 fmt::format("the message {} is at both offset {} and {}", message, first, offset),
-                 {entries_.at(first).call, call});
+    return broken_rule(
+        "duplicate",
+        fmt::format("the message {} is at both offset {} and {}", message, first, offset),
+        {entries_.at(first).call, call});
   }
 
   std::string key_;
