@@ -85,8 +85,9 @@ std::string message_text(const Message& message) {
 
 /// Describes a scheduled message, request, reply or node start. Returns "" for other events.
 std::string text_of(const World& world, const ScheduledEvent& pending) {
-  if (pending.kind == EventKind::boot)
+  if (pending.kind == EventKind::boot) {
     return fmt::format("start of n{}", shown_number(NodeId{pending.node}));
+  }
   if (pending.kind == EventKind::datagram) {
     return message_text(world.links().network().message(pending.argument));
   }

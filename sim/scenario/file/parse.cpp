@@ -137,8 +137,9 @@ std::optional<ParseError> validate_cluster_sizes(const Value& file, const System
   for (const std::string key : {"nodes", "nodes_min", "nodes_max"}) {
     const Value* const size = file.find(key);
     if (size == nullptr) continue;
-    if (auto error = check(*size, integer_shape(1, system.traits.nodes_max), "$." + key, {}))
+    if (auto error = check(*size, integer_shape(1, system.traits.nodes_max), "$." + key, {})) {
       return error;
+    }
   }
   return std::nullopt;
 }
@@ -318,8 +319,9 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   scenario.lacks_format = lacks_format;
   scenario.mode = scenario.system().traits.fixed_mode.value_or(scenario.mode);
   names.custom_message_names = custom_message_names(user_code);
-  if (auto failure = validate_cluster_sizes(*file, scenario.system()))
+  if (auto failure = validate_cluster_sizes(*file, scenario.system())) {
     return std::unexpected(*failure);
+  }
   if (auto failure = validate_top_level(*file, names)) return std::unexpected(*failure);
   read_top_level(*file, scenario);
   if (auto failure = read_scope_keys(*file, scenario)) return std::unexpected(*failure);

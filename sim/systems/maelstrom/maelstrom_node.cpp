@@ -82,8 +82,9 @@ void MaelstromNode::after_step(World& world, const node::Effects& effects) {
   StoreNode::after_step(world, effects);
   for (u64 number = 0; const StoreAction& action : observed().actions) {
     if (action.kind == StoreAction::Kind::self_message) server_messages_ += 1;
-    if (action.kind == StoreAction::Kind::post)
+    if (action.kind == StoreAction::Kind::post) {
       send_post(world, {action.name, action.value, number++});
+    }
   }
   if (effects.sends.empty()) return;
   server_messages_ += effects.sends.size();

@@ -26,12 +26,15 @@ KeyOutcome execute_on_key(const Json& request, const Json* value) {
     return KeyOutcome{{{"type", "error"}, {"code", code}, {"text", text}}};
   };
   const Json& type = request["type"];
-  if (type == "write")
+  if (type == "write") {
     return {{{"type", "write_ok"}}, std::optional<Json>{std::in_place, field_of(request, "value")}};
+  }
   const bool creates = type == "cas" && field_of(request, "create_if_not_exists") == true;
-  if (value == nullptr && !creates) return error(20, "key does not exist");
-  if (type == "read") return {{{"type", "read_ok"}, {"value", *value}}};
-  if (value != nullptr && *value != field_of(request, "from")) {
+  if (value == nullptr) {
+    if (!creates) return error(20, "key does not exist");
+  } else if (type == "read") {
+    return {{{"type", "read_ok"}, {"value", *value}}};
+  } else if (*value != field_of(request, "from")) {
     return error(22,
                  "current value " + shown(*value) + " is not " + shown(field_of(request, "from")));
   }

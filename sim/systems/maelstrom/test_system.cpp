@@ -86,7 +86,7 @@ class TestWorlds final : public StoreWorlds {
 class TestFaults final : public StoreFaults {
  public:
   void limit_to_fault_model(WorldOptions& options) const override {
-    UserFaults::limit_to_fault_model(options);
+    remove_excluded_faults(fault_model_of(options), options);
   }
   [[nodiscard]] NodeId fault_target(const World& /*world*/) const override { return {}; }
   [[nodiscard]] bool misses_crashes(const WorldOptions& /*options*/) const override {

@@ -40,8 +40,9 @@ void StoreObservedState::reply(const InMemoryStep& step, const stores::Request& 
                       machine::ReplyWriter reply_writer{out};
                       if (const auto* value = std::get_if<std::string>(&result)) {
                         if (!is_opaque(request)) return reply_writer.bulk(as_bytes(*value));
-                        if (!value->starts_with(kUnknownOutcomePrefix))
+                        if (!value->starts_with(kUnknownOutcomePrefix)) {
                           return reply_writer.simple(*value);
+                        }
                         return reply_writer.error(machine::ErrorKind::unknown, *value);
                       }
                       result == stores::Result{true} ? reply_writer.ok() : reply_writer.nil();

@@ -31,7 +31,7 @@ long microseconds_now() {
 }
 
 void send(const std::string& to, const Json& body) {
-  std::cout << Json{{"src", self}, {"dest", to}, {"body", body}} << std::endl;
+  std::cout << Json{{"src", self}, {"dest", to}, {"body", body}} << '\n' << std::flush;
 }
 
 void reply(const Json& request, Json body = Json::object()) {
@@ -58,9 +58,9 @@ void echo(const Json& request) {
 }
 
 void generate(const Json& request) {
-  static const long start = microseconds_now();
+  static const long kStart = microseconds_now();
   static int count = 0;
-  Json id{self, start, ++count};
+  Json id{self, kStart, ++count};
   if (bug == "no_node") id = count;
   if (bug == "milliseconds") id = {self, microseconds_now() / 1000};
   if (bug == "no_start") id = {self, count};
@@ -97,7 +97,8 @@ void flood(const Json& request) {
   if (request["body"].contains("msg_id")) reply(request);
   if (!state.emplace(element.dump(), element).second) return;
   for (const std::string& peer : peers) {
-    if (peer != request["src"]) send(peer, {{"type", "broadcast"}, {"message", element}});
+    if (peer != request["src"].get<std::string>())
+      send(peer, {{"type", "broadcast"}, {"message", element}});
   }
 }
 
@@ -262,7 +263,8 @@ void receive(const Json& message) {
   } else if (body["type"] == "write") {
     reply(message, {{"type", "error"}, {"code", 10}});
   } else if (bug == "forwards" && self != "n0") {
-    std::cout << Json{{"src", message["src"]}, {"dest", "n0"}, {"body", body}} << std::endl;
+    std::cout << Json{{"src", message["src"]}, {"dest", "n0"}, {"body", body}} << '\n'
+              << std::flush;
   } else {
     serve(message);
   }
@@ -270,6 +272,7 @@ void receive(const Json& message) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception should end the node.
 int main(int count, char** arguments) {
   constexpr long kGossipMicroseconds = 200'000;
   workload = count > 1 ? arguments[1] : "";

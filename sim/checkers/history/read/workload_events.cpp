@@ -60,8 +60,9 @@ void advance_positions(const json& result, json& positions) {
 json json_of(const Edn& edn) {
   using enum Edn::Kind;
   if (edn.kind == nil) return {};
-  if (edn.kind == boolean || edn.kind == number)
+  if (edn.kind == boolean || edn.kind == number) {
     return parse_exact_json(edn.text).value_or(edn.text);
+  }
   if (edn.kind != sequence && edn.kind != set && edn.kind != map) return edn.text;
   json result = edn.kind == map ? json::object() : json::array();
   for (auto item = edn.items.begin(); item != edn.items.end(); ++item) {
@@ -94,8 +95,9 @@ ParseStatus WorkloadEvents::add(const json& event, u64 ordinal, History& history
   if (type != "invoke") return complete(event, process, at, history);
   // Elle's histories may leave out the only function.
   const bool is_implied = f.is_null() && workload_->functions.size() == 1;
-  if (!is_implied && !f.is_string())
+  if (!is_implied && !f.is_string()) {
     return std::unexpected("expected the name of an operation as f");
+  }
   return invoke(event,
                 is_implied ? std::string{workload_->functions[0].name} : f.get<std::string>(),
                 process, at, history);
@@ -156,8 +158,9 @@ ParseStatus WorkloadEvents::complete(const json& event, Process& process, Instan
   const json step = workload_ == &maelstrom::kKafka ? kafka_step(result) : json{};
   if (!step.is_null()) result = kafka_result(function.name, step);
   // Maelstrom records the whole reply to an echo.
-  if (workload_ == &maelstrom::kEcho && result.contains("type"))
+  if (workload_ == &maelstrom::kEcho && result.contains("type")) {
     result = result.value("echo", json{});
+  }
   if (!function.result.accepts(result)) {
     return std::unexpected(fmt::format("expected the result of {} to be {}", function.name,
                                        function.result.description));

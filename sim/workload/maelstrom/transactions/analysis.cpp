@@ -74,8 +74,9 @@ void TxnAnalysis::add_transaction(const Call& call, std::map<std::string, u32>& 
     const auto [place, is_first] = keys[key].writes.emplace(step[2], TxnWrite{number});
     TxnWrite& write = place->second;
     if (!is_first) anomaly_ = repeated_value(transactions[write.transaction].call, call);
-    if (TxnWrite* earlier = std::exchange(last_writes[key], &write))
+    if (TxnWrite* earlier = std::exchange(last_writes[key], &write)) {
       earlier->is_intermediate = true;
+    }
   }
 }
 

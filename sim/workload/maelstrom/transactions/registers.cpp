@@ -53,8 +53,9 @@ class RegisterAnalysis {
       const Version last = version_of(key, values);
       if (!last || !analysis_.keys[key].writes.contains(*last)) continue;
       for (const i64 value : installed(key)) {
-        if (writer_call(key, value).precedes(call))
+        if (writer_call(key, value).precedes(call)) {
           order(key, value, *last, Dependency::last_write);
+        }
       }
     }
   }
