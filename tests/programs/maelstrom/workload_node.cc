@@ -97,8 +97,9 @@ void flood(const Json& request) {
   if (request["body"].contains("msg_id")) reply(request);
   if (!state.emplace(element.dump(), element).second) return;
   for (const std::string& peer : peers) {
-    if (peer != request["src"].get<std::string>())
+    if (peer != request["src"].get<std::string>()) {
       send(peer, {{"type", "broadcast"}, {"message", element}});
+    }
   }
 }
 
