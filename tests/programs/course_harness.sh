@@ -60,7 +60,7 @@ tests_solution() {
   local before
   before=$(find "$1" -type f -exec cksum {} +)
   green snowflk sim new --kind rpc-raft --from "$1" "test of $1"
-  (cd "test of $1" && go vet ./assemble && green go run ./assemble && passes 1..4)
+  (cd "test of $1" && go vet ./assemble && green go run ./assemble && passes 1..8)
   [ "$(find "$1" -type f -exec cksum {} +)" = "$before" ] || fail "$1 has been changed"
 }
 write_solution 2018/src ''

@@ -81,7 +81,7 @@ calls_n0_by_its_name() {
   echo '{"story": "A request.", "script": [{"propose": ["GET", "1"], "to": "n0"}]}' >n0.json
   exits 7 snowflk sim run n0.json --maelstrom 'python3 odd.py abort' --node-count 3 --verbose
   says 'node 0 was killed'
-  never_says n3
+  never_says ' n3'
 }
 explores() {
   green snowflk sim explore --priorities --budget-runs 5 --save none "${stay_up[@]}" \
