@@ -50,6 +50,7 @@ class ClusterProcess final : public sim::server::SupervisorLink {
 
  private:
   SupervisorProcess process_;
+  CounterTrap counter_trap_;
 };
 
 class NodesProcess final : public NodeLink {
@@ -58,6 +59,7 @@ class NodesProcess final : public NodeLink {
 
   [[nodiscard]] bool is_usable() const override { return !has_failed_ && process_.is_own(); }
   NodeResponse exchange(const NodeRequest& request) override {
+    count_nodes(request.kind);
     const auto answer = process_.exchange(pack(request));
     has_failed_ = !answer;
     return answer ? unpack<NodeResponse>(*answer)
@@ -65,8 +67,16 @@ class NodesProcess final : public NodeLink {
   }
 
  private:
+  void count_nodes(NodeRequest::Kind kind) {
+    using enum NodeRequest::Kind;
+    if (kind == start && running_nodes_++ == 0) counter_trap_.emplace();
+    if ((kind == stop || kind == end) && --running_nodes_ == 0) counter_trap_.reset();
+  }
+
   SupervisorProcess process_;
   bool has_failed_ = false;
+  u64 running_nodes_ = 0;
+  std::optional<CounterTrap> counter_trap_;
 };
 
 }  // namespace

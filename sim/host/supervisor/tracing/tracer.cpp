@@ -104,7 +104,7 @@ Tracer::Tracer(std::string_view guest_library, Duration cpu_time_max)
   take_over_signals();
   set_resource_limits();
   ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  cpu::trap_counter_reads();
+  checked(counter_trap_.emplace().is_set() ? 0 : -1, "trap the time stamp counter");
 }
 
 Wakeup Tracer::wait(pid_t thread, const RealFile* listener) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "sim/host/supervisor/base/real_file.hpp"
+#include "sim/host/supervisor/tracing/counter_trap.hpp"
 #include "sim/host/supervisor/tracing/filter.hpp"
 #include "sim/host/supervisor/tracing/shared_page.hpp"
 
@@ -55,6 +56,7 @@ class Tracer {
   SharedPage* page_;
   Filter filter_;
   Duration cpu_time_max_;
+  std::optional<CounterTrap> counter_trap_;
 };
 
 }  // namespace snowflk::supervisor

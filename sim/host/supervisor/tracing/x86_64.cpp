@@ -2,8 +2,6 @@
 
 #include <fcntl.h>
 #include <sched.h>
-#include <sys/prctl.h>
-#include <ucontext.h>
 
 #include <csignal>
 
@@ -33,24 +31,6 @@ namespace {
 
 static_assert(sizeof(SystemCall) == 56);
 constexpr u64 kNoCall = UINT64_MAX;
-
-/// The length of rdtsc or rdtscp, or 0 for another instruction.
-u64 counter_read_length(u64 code) {
-  if ((code & 0xffff) == 0x310f) return 2;
-  return (code & 0xffffff) == 0xf9010f ? 3 : 0;
-}
-
-/// The supervisor needs no real time, but a library inside it may read a clock.
-void skip_own_counter_read(int signal, siginfo_t* information, void* context) {
-  auto& registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): the register holds an address.
-  const auto* const code = reinterpret_cast<const u32*>(registers[REG_RIP]);
-  u32 word = 0;
-  if (information->si_code == SI_KERNEL) __builtin_memcpy(&word, code, sizeof word);
-  const u64 length = counter_read_length(word);
-  if (length == 0) std::signal(signal, SIG_DFL);
-  registers[REG_RIP] += static_cast<greg_t>(length);
-}
 
 }  // namespace
 
@@ -163,6 +143,11 @@ bool ends_with_function_call(u64 code) {
   return (from(5) & 0xff) == 0xe8 || is_indirect(2) || is_indirect(3) || is_indirect(6);
 }
 
+u64 counter_read_length(u64 code) {
+  if ((code & 0xffff) == 0x310f) return 2;
+  return (code & 0xffffff) == 0xf9010f ? 3 : 0;
+}
+
 std::optional<Registers> after_counter_read(Registers registers, u64 code, u64 value) {
   const u64 length = counter_read_length(code);
   if (length == 0) return std::nullopt;
@@ -171,14 +156,6 @@ std::optional<Registers> after_counter_read(Registers registers, u64 code, u64 v
   registers.rdx = value >> 32;
   if (length == 3) registers.rcx = 0;  // the number of the core
   return registers;
-}
-
-void trap_counter_reads() {
-  struct sigaction action = {};
-  action.sa_sigaction = skip_own_counter_read;
-  action.sa_flags = SA_SIGINFO;
-  ::sigaction(SIGSEGV, &action, nullptr);
-  checked(::prctl(PR_SET_TSC, PR_TSC_SIGSEGV), "trap the time stamp counter");
 }
 
 SystemCall without_legacy(const SystemCall& call) {

@@ -79,11 +79,10 @@ std::vector<std::size_t> find_compare_and_swaps(std::string_view code);
 bool can_single_step(u64 code);
 /// `code` holds the eight bytes before an address. Whether that may be a return address.
 bool ends_with_function_call(u64 code);
+/// The length of rdtsc or rdtscp, or 0 for another instruction.
+u64 counter_read_length(u64 code);
 /// If `code` reads the time stamp counter, returns the registers after it has read `value`.
 std::optional<Registers> after_counter_read(Registers registers, u64 code, u64 value);
-/// Makes reads of the time stamp counter fault, in this process and its children. If only the
-/// children had that setting, each context switch would write a control register.
-void trap_counter_reads();
 
 /// Translates a call that newer architectures lack, such as open(), into its successor.
 SystemCall without_legacy(const SystemCall& call);
