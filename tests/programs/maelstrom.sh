@@ -180,6 +180,7 @@ carries_any_message
 reports_undefined_behavior
 reports 0 system 'prints: alarm' --verbose; [ ! -e written.log ]
 echo old >requests.log; reports 0 log verdict=pass; [ "$(cat requests.log)" = old ]
+reports 0 buffers 'first second third' --verbose
 reports 8 udp 'only TCP is simulated'
 reports 7 spin 'runs without waiting' --node-timeout 1s; says 'in misbehave'
 reports 7 idle_loop 'runs without waiting'; says 'in misbehave'

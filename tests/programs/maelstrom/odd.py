@@ -50,6 +50,32 @@ def execute_with_file(body):
     return answer
 
 
+def make_buffered_calls():
+    """The lock library answers these calls itself. That must not change their effects."""
+    import ctypes
+    import threading
+    word = ctypes.c_int(0)
+
+    def futex(operation, value):
+        return ctypes.CDLL(None).syscall(202, ctypes.byref(word), operation, value, None)
+
+    wait, wake = 128, 129
+    waiters = [threading.Thread(target=futex, args=(wait, 0)) for _ in range(3)]
+    for waiter in waiters:
+        waiter.start()
+    time.sleep(0.2)
+    assert [futex(wake, count) for count in (1, 5, 5)] == [1, 2, 0]
+    for waiter in waiters:
+        waiter.join()
+    (reader, writer), errors = os.pipe(), os.dup(2)
+    os.write(2, b"\n" * 7000 + b"first ")
+    os.write(2, b"second ")
+    os.dup2(writer, 2)
+    os.write(2, b"third\n")
+    os.dup2(errors, 2)
+    os.write(errors, os.read(reader, 9))
+
+
 def misbehave(message):
     if how == "system":
         import socket
@@ -59,6 +85,8 @@ def misbehave(message):
             subprocess.run(["echo", "a child"], stdout=log, check=True)
         signal.signal(signal.SIGALRM, lambda *_: print("alarm", file=sys.stderr))
         signal.setitimer(signal.ITIMER_REAL, 0.1)
+    elif how == "buffers":
+        make_buffered_calls()
     elif how == "udp":
         import socket
         socket.socket(type=socket.SOCK_DGRAM).sendto(b"x", ("127.0.0.1", 9))

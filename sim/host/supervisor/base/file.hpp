@@ -58,8 +58,9 @@ class File : public std::enable_shared_from_this<File> {
   dev_t device = 0;
   Duration read_timeout{};  // zero: none
   Duration write_timeout{};
-  bool is_pollable = true;   // epoll rejects files that are always ready.
-  bool is_terminal = false;  // The C library flushes each line of a terminal.
+  bool is_pollable = true;       // epoll rejects files that are always ready.
+  bool takes_any_write = false;  // It never blocks or fails, and nobody waits for it.
+  bool is_terminal = false;      // The C library flushes each line of a terminal.
 
  private:
   WaitQueue waiters_;

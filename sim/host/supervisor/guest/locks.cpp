@@ -1,7 +1,12 @@
 // A library that makes the C library's locks places at which threads can switch, even if the lock
-// is free. It only counts down; ../processes/interleaver.hpp decides.
+// is free. It also spares some frequent calls a trap. It only counts down;
+// ../processes/interleaver.hpp decides.
 #include <dlfcn.h>
+#include <linux/futex.h>
 #include <sys/syscall.h>
+
+#include <algorithm>
+#include <span>
 
 #include "sim/host/supervisor/tracing/shared_page.hpp"
 
@@ -24,6 +29,19 @@ auto call_original(const char* name, auto... arguments) {
   return original(arguments...);
 }
 
+/// Returns the number of threads that will wake.
+int buffer_wake_up(std::uint64_t futex, int count) {
+  shared::BufferedCalls& buffer = page().buffered;
+  int woken = 0;
+  for (std::uint64_t& waiter : std::span{buffer.waiters}.first(buffer.waiter_count)) {
+    if (waiter != futex || woken == count) continue;
+    waiter = 0;
+    woken += 1;
+  }
+  buffer.calls[buffer.call_count++] = {.futex = futex, .count = woken};
+  return woken;
+}
+
 }  // namespace
 
 // NOLINTBEGIN(misc-use-internal-linkage): the library exports these under their assembler names.
@@ -35,7 +53,27 @@ long make_call(long number, long a, long b, long c, long d, long e, long f) asm(
 // NOLINTNEXTLINE(readability-function-size): the C library fixes the parameters.
 long make_call(long number, long a, long b, long c, long d, long e, long f) {
   if (number == SYS_gettid) return page().thread_id;
+  const bool is_wake_up = number == SYS_futex && static_cast<int>(b) == FUTEX_WAKE_PRIVATE &&
+                          a != 0 && a % 4 == 0 && static_cast<int>(c) > 0;
+  if (is_wake_up && --page().buffered.calls_left >= 0) {
+    return buffer_wake_up(static_cast<std::uint64_t>(a), static_cast<int>(c));
+  }
   return call_original<make_call>("syscall", number, a, b, c, d, e, f);
+}
+
+// The C library's own streams do not come here.
+long write_bytes(int descriptor, const char* bytes, std::size_t size) asm("write");
+long write_bytes(int descriptor, const char* bytes, std::size_t size) {
+  shared::BufferedCalls& buffer = page().buffered;
+  const auto index = static_cast<std::size_t>(descriptor);
+  if (index >= buffer.takes_writes.size() || !buffer.takes_writes[index] ||
+      size > buffer.bytes.size() - buffer.byte_count || --buffer.calls_left < 0) {
+    return call_original<write_bytes>("write", descriptor, bytes, size);
+  }
+  std::copy_n(bytes, size, buffer.bytes.data() + buffer.byte_count);
+  buffer.byte_count += size;
+  buffer.calls[buffer.call_count++] = {.descriptor = descriptor, .count = static_cast<int>(size)};
+  return static_cast<long>(size);
 }
 
 namespace {

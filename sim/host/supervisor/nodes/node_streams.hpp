@@ -31,7 +31,7 @@ class NodeInput final : public File {
 
 class NodeOutput final : public File {
  public:
-  NodeOutput() : File(S_IFIFO, O_WRONLY) {}
+  NodeOutput() : File(S_IFIFO, O_WRONLY) { takes_any_write = true; }
 
   Result write(const Transfer& from) override {
     bytes += from.bytes;

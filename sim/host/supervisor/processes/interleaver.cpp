@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/host/supervisor/processes/buffered_calls.hpp"
 #include "sim/host/supervisor/processes/scheduler.hpp"
 #include "sim/host/supervisor/processes/signals.hpp"
 
@@ -39,6 +40,8 @@ void Interleaver::begin_turn(Machine& machine, u64 seed, Input input) {
   for (SwitchPoints& points : points_) points.delayed = 0;
   const VirtualTime now = machine.hardware.timeline.now;
   if (now > delay_end_ + milliseconds(1)) delayed_thread_ = 0;
+  // Single steps could stop inside the library. An image has no turn, and so must trap every call.
+  buffers_calls_ = style_ != Style::own_calls;
   wants_breakpoint_ = input == Input::request && style_ >= Style::own_locks;
   if (input != Input::none && style_ == Style::calls_and_libraries) plan_delay();
 }
@@ -89,9 +92,32 @@ void Interleaver::before_run(Thread& thread) {
     }
     machine.tracer.page().locks_left[kind] = points.granted;
   }
+  if (buffers_calls_) grant_buffered_calls(thread);
   if (has_several_threads(thread) && std::exchange(wants_breakpoint_, false)) {
     set_breakpoints(thread);
   }
+}
+
+// They remain switch points: the call at which the thread is to be overtaken or delayed is trapped.
+void Interleaver::grant_buffered_calls(const Thread& thread) {
+  constexpr u64 kCallsBetweenSwitchesMax = 16;
+  const SwitchPoints& points = points_[kCallPoints];
+  i64 count = INT64_MAX;
+  if (has_several_threads(thread)) {
+    count = thread.id == delayed_thread_
+                ? 0
+                : static_cast<i64>(choices_.below(kCallsBetweenSwitchesMax));
+    if (points.delayed > points.passed) count = std::min(count, points.delayed - points.passed - 1);
+  }
+  allow_buffered_calls(thread, count);
+}
+
+void Interleaver::collect_buffered_calls(Thread& thread) {
+  const BufferedRun run = apply_buffered_calls(thread);
+  if (has_several_threads(thread)) points_[kCallPoints].passed += run.calls;
+  if (run.has_progressed) note_progress(thread);
+  wants_switch_ = wants_switch_ || (run.is_used_up && buffers_calls_);
+  thread.machine().tracer.page().monotonic += run.calls * kCallTime.value;
 }
 
 void Interleaver::after_run(Thread& thread, Trap trap) {
@@ -99,6 +125,7 @@ void Interleaver::after_run(Thread& thread, Trap trap) {
   for (std::size_t kind = 0; kind < kCallPoints; ++kind) {
     points_[kind].passed += points_[kind].granted - machine.tracer.page().locks_left[kind];
   }
+  if (std::exchange(wants_switch_, false)) machine.current = nullptr;
   if (trap == Trap::breakpoint) on_breakpoint(thread);
   if (trap != Trap::call || !has_several_threads(thread)) return;
   const SystemCall& call = thread.tracee.call();

@@ -27,6 +27,8 @@ class Interleaver {
   // The scheduler calls these around each run of a thread.
   void revise_choice(Machine& machine);
   void before_run(Thread& thread);
+  /// Call whenever the thread has stopped, even for a signal or because it hangs.
+  void collect_buffered_calls(Thread& thread);
   /// At a SIGTRAP. Returns false if the signal is the program's own.
   bool removes_breakpoint(Thread& thread) const;
   void after_run(Thread& thread, Trap trap);
@@ -45,6 +47,7 @@ class Interleaver {
   static constexpr std::size_t kCallPoints = 2;  // after those of each LockKind
 
   void plan_delay();
+  void grant_buffered_calls(const Thread& thread);
   void delay(Thread& thread);
   void set_breakpoints(const Thread& thread);
   void on_breakpoint(Thread& thread);
@@ -53,6 +56,8 @@ class Interleaver {
   Style style_;
   u64 switch_odds_ = 1;  // One in so many locks lets another runnable thread go first.
   std::array<SwitchPoints, 3> points_{};
+  bool buffers_calls_ = false;
+  bool wants_switch_ = false;  // The running thread has used up its buffered calls.
   VirtualTime next_delay_allowed_;
   VirtualTime delay_end_;
   int delayed_thread_ = 0;  // Until the turn in which it wakes is over, it lets all others run.

@@ -10,7 +10,6 @@
 namespace snowflk::supervisor {
 namespace {
 
-constexpr Duration kCallTime = microseconds(1);
 constexpr i64 kClockReadsPerCall = 1000;
 constexpr Ratio kPreemptionShare{1, 16};
 constexpr u32 kIdleCallsAtFullSpeed = 32;
@@ -34,9 +33,15 @@ void raise_pending_signals(Thread& thread) {
   }
 }
 
+void collect_buffered_calls(Thread& thread) {
+  Interleaver* const interleaver = thread.machine().interleaver;
+  if (interleaver != nullptr) interleaver->collect_buffered_calls(thread);
+}
+
 /// Continues a thread that is about to receive a real signal. Returns nullopt if that has killed
 /// it.
 std::optional<Trap> handle_signal(Thread& thread, std::optional<i64>& interrupted_call) {
+  collect_buffered_calls(thread);
   Tracee& tracee = thread.tracee;
   std::optional<siginfo_t> signal = tracee.signal();
   const int number = signal->si_signo;
@@ -109,6 +114,7 @@ Duration run_to_next_call(Thread& thread, Result result) {
     trap = trap == Trap::signal ? handle_signal(thread, interrupted_call)
                                 : thread.tracee.resume(machine.handle_call(thread));
   }
+  if (trap) collect_buffered_calls(thread);
   machine.last_clock_reading = Instant{page.monotonic};
   const Duration spent = kCallTime + (machine.last_clock_reading - start);
   if (!trap) return spent;
@@ -148,10 +154,7 @@ Duration step(Thread& thread) {
     // A loop that polls may make other calls too, but none that waits or transfers data.
     const bool has_progressed = thread.idle_calls == idle_calls && number != SYS_clock_gettime &&
                                 (thread.call.attempts != 0 || result > 0);
-    if (has_progressed) {
-      thread.idle_calls = 0;
-      thread.back_off = {};
-    }
+    if (has_progressed) note_progress(thread);
     Timeline& timeline = machine.hardware.timeline;
     timeline.digest.add(static_cast<u64>(timeline.now.value));
     timeline.digest.add(u64{machine.hardware.id} << 48 | static_cast<u64>(thread.id) << 16 |
@@ -194,6 +197,7 @@ void run_step(Machine& machine) {
     const Duration spent = throttled(machine, step(*thread));
     machine.hardware.timeline.after(spent, [&machine] { run_step(machine); });
   } catch (const Limit& limit) {
+    collect_buffered_calls(*thread);
     thread->is_spinning = dynamic_cast<const Hang*>(&limit) != nullptr;
     machine.is_step_scheduled = false;
     machine.hardware.report(Report::Kind::limit, thread->name + ": " + limit.what());

@@ -11,6 +11,8 @@
 
 namespace snowflk::supervisor {
 
+inline constexpr Duration kCallTime = microseconds(1);
+
 /// Lets the machine's runnable threads run, unless it is paused.
 void schedule_step(Machine& machine);
 
@@ -30,6 +32,10 @@ bool has_spent(Thread& thread, u32 phase, const std::function<Duration()>& span)
 
 /// Call when the thread has found nothing to do. One that keeps polling is slowed down.
 inline void note_idle_call(Thread& thread) { thread.idle_calls += 1; }
+inline void note_progress(Thread& thread) {
+  thread.idle_calls = 0;
+  thread.back_off = {};
+}
 
 /// Ends those pauses, so that the threads notice new input.
 void wake_polling_threads(Machine& machine);
