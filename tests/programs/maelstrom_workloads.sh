@@ -79,6 +79,11 @@ shows_an_indefinite_error() {
   says 'error: code 13'
   grep -qE '^ +0\.[0-9]+ .*does not learn' out || fail 'the client has waited for its timeout'
 }
+loses_an_element() {  # loses_an_element LINKS: while these are cut
+  echo '{"format": 3, "story": "A cut.", "nodes": 2, "script": [{"cut": "'"$1"'"},
+    {"propose": ["broadcast", "7"], "to": 1}, {"run": "1s"}]}' >cut.json
+  exits 3 snowflk sim run cut.json --bin 'workload_node broadcast no_retry' -w broadcast
+}
 checks_its_export() {
   write_scenario
   exits 3 snowflk sim run one.json --bin 'workload_node broadcast no_gossip' -w broadcast \
@@ -142,6 +147,8 @@ finds 3 'broadcast invents' 'returns -1, which no client had sent'; is_blind
 runs=3 hunt 4 'broadcast never_adds' --node-count 3 --time-limit 2; says 'none of'
 shows_an_indefinite_error
 checks_its_export
+loses_an_element '1->2'; says 'its partitions cut both directions'
+loses_an_element '1<->2'; never_says 'both directions'
 
 passes g-set
 finds 3 'g-set replaces' 'although it was acknowledged'

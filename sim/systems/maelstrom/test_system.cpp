@@ -167,6 +167,18 @@ Finding check_availability(const World& world) {
   return std::nullopt;
 }
 
+bool has_one_way_partition(const World& world) {
+  const auto is_cut = [&](NodeId from, NodeId to) {
+    return from != to && world.links().network().link(from, to) == LinkState::drop;
+  };
+  for (const NodeId from : world.nodes()) {
+    for (const NodeId to : world.nodes()) {
+      if (is_cut(from, to) && !is_cut(to, from)) return true;
+    }
+  }
+  return false;
+}
+
 class TestChecks final : public MaelstromChecks {
  public:
   explicit TestChecks(const WorldOptions& options) : MaelstromChecks(options) {
@@ -183,6 +195,12 @@ class TestChecks final : public MaelstromChecks {
   }
 
  protected:
+  void check_step(const World& world, const StepView& view) override {
+    MaelstromChecks::check_step(world, view);
+    const u64 drops = world.links().network().counters().cut;
+    if (std::exchange(drops_, drops) == drops || had_one_way_partition_) return;
+    had_one_way_partition_ = has_one_way_partition(world);
+  }
   void check_history(const World& world, bool force_linearizability_search) override {
     if (current_test()->workload == nullptr) {
       MaelstromChecks::check_history(world, force_linearizability_search);
@@ -198,9 +216,15 @@ class TestChecks final : public MaelstromChecks {
   void check_workload(const World& world) {
     const TestOptions& test = *current_test();
     for (Violation& found : test.workload->check(world.history(), test.settings)) {
+      if (had_one_way_partition_) {
+        found.details += "note: Maelstrom may miss this: its partitions cut both directions.\n";
+      }
       if (!violation()) record_finding(std::move(found));
     }
   }
+
+  u64 drops_ = 0;  // of messages, by partitions
+  bool had_one_way_partition_ = false;
 };
 
 class TestChecking final : public MaelstromChecking {

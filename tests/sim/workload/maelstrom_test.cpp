@@ -62,6 +62,8 @@ TEST_CASE("a set may be stale until the end, when every node has every element")
   CHECK(ending("[1]", "[1 \"1\"]") == "set_contents unsent");
   CHECK(verdict_of(kGSet, start) == "set_contents lost");
   CHECK(verdict_of(kGSet, whole_call("read", "nil", "[1]") + start) == "set_contents unsent");
+  CHECK(verdict_of(kBroadcast, whole_call("broadcast", "1", "1", "fail") +
+                                   whole_call("read", "nil", "[1]")) == "set_contents failed");
 }
 
 TEST_CASE("the stable latency ends at the last read that lacks an element") {

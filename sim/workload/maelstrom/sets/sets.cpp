@@ -41,6 +41,12 @@ Findings check_set(const History& history, const WorkloadSettings& settings) {
                     fmt::format("a read returns {}, which no client had sent", shown(value)),
                     {read}, loses ? "" : "it ignores such values")};
   }
+  for (const auto& [value, element] : elements.sent) {
+    if (!element.add.has_failed() || !element.last_read_with) continue;
+    return {finding("set_contents", "failed",
+                    fmt::format("a read returns {}, although its request has failed", value),
+                    {element.add, *element.last_read_with}, "it ignores such values")};
+  }
   for (const Call& read : final_calls_of(history, "read")) {
     const std::vector<i64> values = elements_read(read);
     for (const auto& [value, element] : elements.sent) {
