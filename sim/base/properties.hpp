@@ -173,7 +173,8 @@ inline constexpr auto kProperties = [] {
          "one resets the election timer"}},
     {"message_storm", PropertyGroup::in_memory_nodes, "liveness",
      "At most 100,000 messages are in flight at once. This is checked for a user's nodes. In "
-     "one second, a Maelstrom node may send at most 5,000 messages more than it receives.",
+     "one second, a Maelstrom node may send at most 5,000 messages more than it receives; "
+     "with `-w`, 20 more for each request so far and each peer.",
      {PropertyFamily::user_code, 10}, {22}},
     {"terms_rise", PropertyGroup::in_memory_nodes, "safety",
      "A running node's current term never decreases, and neither do the terms of successive "

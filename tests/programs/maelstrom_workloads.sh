@@ -19,6 +19,7 @@ declare -A options_of=(
 )
 # shellcheck disable=SC2034  # The table uses them.
 dirty_reads=(--node-count 2 --nemesis partition --consistency-models read-uncommitted) \
+  busy=(--node-count 2 --rate 1000 --time-limit 1) \
   short_lived_keys=(--node-count 1 --max-writes-per-key 2 --key-count 1)
 
 hunt() {  # hunt EXIT 'WORKLOAD [BUG]' OPTION...
@@ -151,6 +152,7 @@ loses_an_element '1->2'; says 'its partitions cut both directions'
 loses_an_element '1<->2'; never_says 'both directions'
 
 passes g-set
+green snowflk sim swarm --seeds 1 --bin 'workload_node g-set resends' -w g-set "${busy[@]}"
 finds 3 'g-set replaces' 'although it was acknowledged'
 finds 3 'g-set trusts_one_way' 'although it was acknowledged'
 finds 3 'g-set invents' 'which no client had sent'; is_blind

@@ -95,17 +95,21 @@ void MaelstromNode::after_step(World& world, const node::Effects& effects) {
 // These programs would take minutes to reach the general limit for messages in flight.
 void MaelstromNode::check_send_rate(World& world, const node::Effects& effects) {
   constexpr i64 kExcessSendsMax = 5'000;
+  // A solution of a challenge may keep resending each request to each peer that is cut off.
+  constexpr i64 kResendsPerSecondMax = 20;
   if (world.now() - window_start_ > seconds(1)) {
     window_start_ = world.now();
     excess_sends_ = 0;
   }
   excess_sends_ += std::ssize(effects.sends);
-  if (excess_sends_ <= kExcessSendsMax) return;
+  const i64 requests = has_opaque_requests_ ? std::ssize(world.history().operations()) : 0;
+  const i64 limit = kExcessSendsMax + kResendsPerSecondMax * requests * (world.size() - 1);
+  if (excess_sends_ <= limit) return;
   Violation storm = violation_of(
       "message_storm",
       fmt::format("node {} floods the network with {}: within a second, it has sent over {} "
                   "messages more than it has received (at {})",
-                  shown_number(options().self), frame_name(effects.sends[0].frame), kExcessSendsMax,
+                  shown_number(options().self), frame_name(effects.sends[0].frame), limit,
                   text_of(Instant{world.now().value})));
   storm.details = format_stderr_tail(captured_output());
   world.report(storm);

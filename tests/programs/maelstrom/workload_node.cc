@@ -1,7 +1,7 @@
 // The least that passes each of Maelstrom's workloads, so that planted bugs have a control. Nodes
 // either send each other their whole state, or keep it all in one key of a service.
 //
-// usage: workload_node WORKLOAD [BUG]   `floods` and `forwards` are variants, not bugs.
+// usage: workload_node WORKLOAD [BUG]   `floods`, `forwards` and `resends` are variants, not bugs.
 #include <poll.h>
 #include <unistd.h>
 
@@ -280,6 +280,7 @@ int main(int count, char** arguments) {
   bug = count > 2 ? arguments[2] : "";
   std::string input;
   std::array<char, 4096> buffer{};
+  bool has_resent = false;
   for (long next_gossip = 0;;) {
     pollfd standard_input{.fd = 0, .events = POLLIN, .revents = 0};
     if (::poll(&standard_input, 1, kGossipMicroseconds / 1000) == 1) {
@@ -293,6 +294,11 @@ int main(int count, char** arguments) {
     }
     if (microseconds_now() < next_gossip || state.empty()) continue;
     next_gossip = microseconds_now() + kGossipMicroseconds;
+    for (int copy = 0; bug == "resends" && !has_resent && state.size() > 100 && copy < 6000;
+         ++copy) {
+      send(peers[0], {{"type", "gossip"}, {"state", Json::object()}});
+    }
+    has_resent = state.size() > 100;
     if (bug != "no_gossip" && bug != "floods" && workload != "kafka") gossip();
   }
 }
