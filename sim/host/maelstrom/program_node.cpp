@@ -19,6 +19,7 @@
 #include "sim/systems/maelstrom/maelstrom_system.hpp"
 #include "sim/systems/maelstrom/services.hpp"
 #include "sim/systems/maelstrom/test_options.hpp"
+#include "sim/systems/maelstrom/uncaught_error.hpp"
 #include "sim/systems/user_store/store_observed_state.hpp"
 #include "sim/workload/maelstrom/sets/topology.hpp"
 #include "sim/workload/maelstrom/workloads.hpp"
@@ -123,8 +124,9 @@ class ProgramNode final : public sim::MaelstromProgram {
       run(host, true);
     } catch (sim::NodeFailure& failure) {
       // Many libraries exit at a type without a handler.
-      if (is_first_of_its_type && !current_test() && !is_restart_ && !has_acknowledged_ &&
-          failure.violation.sentence.starts_with("exited")) {
+      if (is_first_of_its_type && !current_test() && !is_restart_ && !knows_lin_kv_ &&
+          failure.violation.sentence.starts_with("exited") &&
+          !sim::has_sanitizer_finding(failure.printed)) {
         blame_workload(failure.violation);
       }
       throw;
@@ -331,7 +333,8 @@ class ProgramNode final : public sim::MaelstromProgram {
     }
     if (!std::exchange(state.is_answered, true)) clients_.release(client);
     if (outcome.kind != ClientOutcome::Kind::result) return host.not_done(request, 0);
-    has_acknowledged_ = has_acknowledged_ || state.request.operation != stores::Operation::read;
+    knows_lin_kv_ = knows_lin_kv_ || state.request.operation != stores::Operation::read ||
+                    body["type"] == "error";
     host.reply(request, outcome.result);
   }
 
@@ -346,7 +349,7 @@ class ProgramNode final : public sim::MaelstromProgram {
   bool is_restart_;
   std::string awaited_set_up_ = "init";  // the type of the message that it has yet to answer
   std::set<std::string> requested_types_;
-  bool has_acknowledged_ = false;  // a write or a cas
+  bool knows_lin_kv_ = false;  // It has answered a write or a cas, or has reported an absent key.
   u64 messages_received_ = 0;
   std::string input_;                         // the lines for the next step
   std::map<u64, OperationState> operations_;  // by request id

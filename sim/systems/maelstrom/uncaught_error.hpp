@@ -9,6 +9,12 @@
 
 namespace snowflk::sim {
 
+inline bool has_sanitizer_finding(std::string_view text) {
+  // Go's panics have the words of UndefinedBehaviorSanitizer too.
+  return text.contains("Sanitizer") || text.contains("DATA RACE") ||
+         text.contains(": runtime error: ");
+}
+
 /// Returns the first lines of the first such report in `error_output`, or no line.
 inline std::vector<std::string> find_uncaught_error(std::string_view error_output) {
   constexpr std::size_t kBytesMax = 1000;
@@ -20,8 +26,7 @@ inline std::vector<std::string> find_uncaught_error(std::string_view error_outpu
     first = std::min(first, error_output.find(words));
   }
   std::vector<std::string> lines = printable_lines(error_output.substr(first, kBytesMax));
-  const bool has_stack =
-      !lines.empty() && (lines[0].contains("Sanitizer") || lines[0].contains("DATA RACE"));
+  const bool has_stack = !lines.empty() && has_sanitizer_finding(lines[0]);
   lines.resize(std::min<std::size_t>(lines.size(), has_stack ? 6 : 2));
   return lines;
 }

@@ -134,6 +134,8 @@ def misbehave(message):
         register.send(message["dest"], "n2", {"type": "gossip", "value": os.getenv("SETTING")})
     elif how == "exit":
         sys.exit("no handler")
+    elif how == "sanitizer":
+        sys.exit("ERROR: AddressSanitizer: heap-use-after-free")
     elif how == "text":
         print("hello", flush=True)
     elif how == "service":
