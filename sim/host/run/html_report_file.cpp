@@ -3,6 +3,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/host/base/html.hpp"
+#include "sim/host/run/failure_steps.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/report/page/report_collector.hpp"
 
@@ -43,6 +44,8 @@ class HtmlReportFile final : public RunFile {
     trace::JsonWriter json{metadata};
     json.begin_object()
         .member("story", loaded_->scenario.story)
+        .member("diagnosis", steps_to_failure(*loaded_, displayed_run) +
+                                 violation_notes(*loaded_, displayed_run))
         .key("run")
         .raw(json_object(*loaded_, displayed_run));
     if (!lesson_json_.empty()) json.key("lesson").raw(lesson_json_);

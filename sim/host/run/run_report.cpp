@@ -42,11 +42,6 @@ void write_faults(const LoadedScenario& loaded, const CompletedRun& run, trace::
   json.end_object();
 }
 
-std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& run) {
-  const auto& violation = run.rerun_mismatch ? run.rerun_mismatch : run.result.violation;
-  return violation ? loaded.target.system().checking->violation_notes(*violation) : "";
-}
-
 /// Adds a 0 for each declared state that was never reached.
 sim::StateCounts with_unreached_states(const Target& target, sim::StateCounts reached) {
   if (const auto* states = sim::declared_states(target.user_code)) {
@@ -150,6 +145,11 @@ std::string failure_message_of(const CompletedRun& run) {
            (needs_nondeterminism_hint ? run.nondeterminism_causes_hint : "");
   }
   return run.result.violation ? run.result.violation->sentence : std::string{};
+}
+
+std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& run) {
+  const auto& violation = run.rerun_mismatch ? run.rerun_mismatch : run.result.violation;
+  return violation ? loaded.target.system().checking->violation_notes(*violation) : "";
 }
 
 std::string repro_command(const LoadedScenario& loaded, u64 seed) {

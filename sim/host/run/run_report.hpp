@@ -42,6 +42,8 @@ bool is_inconclusive(const CompletedRun& run);
 /// The name of the property that does not hold; empty on a pass.
 std::string property_of(const CompletedRun& run);
 std::string failure_message_of(const CompletedRun& run);
+/// The lines that follow that message.
+std::string violation_notes(const LoadedScenario& loaded, const CompletedRun& run);
 /// Equal for failures of one kind: the same property and rule, or the same assertion.
 std::string signature_of(const CompletedRun& run);
 /// Whether the run failed because user code hung.

@@ -14,6 +14,7 @@
 #include "sim/host/search/driver.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/syntax/json.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
 
 namespace snowflk::host {
 
@@ -54,21 +55,29 @@ namespace {
 using sim::search::Explanation;
 using sim::search::Failure;
 
+/// The report replaces U+FFFC with the line that the story has for the step.
+std::string step_in_words(const LoadedScenario& loaded, std::size_t at) {
+  using sim::scenario::Verb;
+  const Verb verb = loaded.scenario.script[at].verb;
+  const auto* const spec = verb == Verb::none ? nullptr : &sim::scenario::row_of(verb);
+  const bool has_line = spec != nullptr && (spec->describe_step != nullptr || !spec->story.empty());
+  return has_line || verb == Verb::propose ? "\uFFFC" : truncate_step_text(step_text(loaded, at));
+}
+
 std::string step_annotation(const LoadedScenario& loaded, const Failure& failure,
                             const Explanation& explanation,
                             const sim::search::StepRemovalResult& without) {
-  std::string_view label = "needed";
+  std::string_view label = "This step is needed";
   if (is_script_error(without.failure)) {
-    label = "later steps depend on it";
+    label = "Later steps depend on this one";
   } else if (without.failure.is_same_failure(failure)) {
-    label = "not needed";
+    label = "This step is not needed";
   }
   const bool makes_failure_inevitable = without.step == explanation.failure_inevitable_from;
   const std::string& existing_note = loaded.scenario.script[without.step].note;
-  return fmt::format("{}{}: {}{}{}", label,
-                     makes_failure_inevitable ? ", makes the failure inevitable" : "",
-                     truncate_step_text(step_text(loaded, without.step)),
-                     existing_note.empty() ? "" : "  ", existing_note);
+  return fmt::format("{}\n{}{}. {}", step_in_words(loaded, without.step), label,
+                     makes_failure_inevitable ? ", and makes the failure inevitable" : "",
+                     existing_note);
 }
 
 /// Executes `run` in a child process, since it may crash, and returns its HTML report. Temporary

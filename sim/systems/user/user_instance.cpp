@@ -5,7 +5,9 @@
 #include "core/trace/text.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/base/user/watchdog.hpp"
+#include "sim/base/user_program.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk::sim {
@@ -19,6 +21,9 @@ const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
                                              "its answer to a timeout", "its answer to a proposal",
                                              "its answer to written",   "its answer to a request"};
   if (kind == UserCall::Kind::timeout && code.store != nullptr) {
+    // The timer of a Maelstrom node may only continue the handler of a message.
+    if (allows_any_message(custom_message_names(&code)))
+      return "a thread that slept or was delayed";
     return code.command.empty() ? "on_timer()" : "its answer to a timer";
   }
   return (code.command.empty() ? kClassCallbackNames

@@ -63,6 +63,7 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
   if (has_playground && listed.store.empty()) {
     json.member("playground", kPlaygroundFile).member("scenario", listed.loaded.text);
   }
+  if (at > 0) json.member("previous", file_url(pages[at - 1].file));
   if (at + 1 < pages.size()) {
     const GalleryPage& next = pages[at + 1];
     json.key("next").begin_object();

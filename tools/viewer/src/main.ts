@@ -1,7 +1,7 @@
 // Entry point of the HTML report. Shows the embedded run or history, or a live cluster when served
 // by `snowflk demo`. The report is one self-contained file, so it works offline.
 import { showError, onFile, showRun, takeEmbeddedText } from './app/start.ts';
-import type { Viewer } from './app/viewer.ts';
+import { SECOND_RUN, showsSecondRun, type Viewer } from './app/viewer.ts';
 import { historyOf } from './history/data.ts';
 import { showHistory } from './history/view.ts';
 import { startLive } from './live/live.ts';
@@ -37,7 +37,8 @@ async function take(file: File): Promise<void> {
 /** `second` is another embedded run that the user can switch to. */
 function show(run: Run, second?: Run): Viewer {
   const changeTo = (next: Run) => {
-    history.replaceState(null, '', '#'); // The fragment refers to the previous run.
+    // The rest of the fragment refers to the previous run.
+    history.replaceState(null, '', showsSecondRun() ? '#' : `#${SECOND_RUN}`);
     show(next, run);
   };
   viewer = showRun(run, viewer, second && (() => changeTo(second)));
@@ -53,7 +54,10 @@ async function begin(): Promise<void> {
     throw new Unreadable(`This page has no run. Write one with: ${how}`);
   }
   const run = await unpack(packed);
-  if (!showHistory(run)) show(run, second === '' ? undefined : await unpack(second));
+  if (showHistory(run)) return;
+  const other = second === '' ? undefined : await unpack(second);
+  if (other && showsSecondRun()) show(other, run);
+  else show(run, other);
 }
 
 onFile(take);

@@ -87,8 +87,20 @@ test(
     assert.match(await page.textContent('#label'), /^Note (\d+) of \1$/);
     await page.keyboard.press('PageDown');
     await page.locator('h1', { hasText: 'A write' }).waitFor();
+    await ready(page);
+    await page.keyboard.press('PageUp');
+    await page.waitForURL(/election-election/);
   },
 );
+
+test('a negative control shows the violation that it expects', { skip }, async () => {
+  const [control] = readdirSync(join(folder, 'gallery')).filter((name) => /^controls-/.test(name));
+  const page = await open(`gallery/${control}`);
+  await ready(page);
+  assert.equal(await page.textContent('.verdict'), 'Fails as expected');
+  await page.keyboard.press('v');
+  assert.match(await page.textContent('#label'), /^The expected violation: /);
+});
 
 test('the command of a page repeats its run in a folder without scenarios', { skip }, () => {
   const { run } = headOf('replication-figure8.html');

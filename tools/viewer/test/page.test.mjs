@@ -220,8 +220,11 @@ test(
     assert(title.includes('small.json'));
     await page.keyboard.press('[');
     const note = await page.locator('#note').innerText();
-    assert(/needed|depend/.test(note), note);
+    assert.match(note, /^[^{\uFFFC]+\n(This step is|Later steps depend)/);
     await page.getByRole('button', { name: 'The other run' }).click();
+    assert((await runs())[1].includes('scenario.json'));
+    await page.reload();
+    await ready(page);
     assert((await runs())[1].includes('scenario.json'));
     await page.keyboard.press('b');
     assert.deepEqual(await runs(), [small, title]);
@@ -235,6 +238,55 @@ test('program output is shown at its step, as plain text', { skip }, async () =>
   const page = await load('node.html');
   await ready(page);
   assert.equal(await page.locator('#printed:visible').innerText(), '<b>größer\nzwei');
+  await page.context().close();
+});
+
+test('a long traceback shows its end, covers nothing, and closes', { skip }, async () => {
+  const node = `echo '{"protocol":1,"messages":["a"]}'; read l; seq 60 >&2; kill -ABRT $$`;
+  snowflk('sim', 'run', scenario({ story: 'It ends.' }), '--node', node, '--page', 'node.html');
+  const page = await load('node.html', { viewport: { width: 1280, height: 800 } });
+  await ready(page);
+  await drawn(page);
+  const printed = page.locator('#printed');
+  assert(await printed.evaluate((it) => it.scrollTop + it.clientHeight + 1 >= it.scrollHeight));
+  const stage = await page.locator('#stage').boundingBox();
+  assert((await printed.boundingBox()).y >= stage.y + stage.height);
+  assert.equal(await page.locator('.node.marked').getAttribute('data-role'), 'down');
+  await page.getByText('What the node prints').click();
+  assert(!(await printed.isVisible()));
+  await page.context().close();
+});
+
+test('the diagnosis has what the terminal says about a failure', { skip }, async () => {
+  const file = scenario({
+    format: 3,
+    story: 'Disks lie.',
+    script: [
+      { until: 'leader' },
+      { ignore_syncs: 'all' },
+      { propose: ['SET', 'x', '1'] },
+      { run: '1s' },
+      { power_cut: 'all', unsynced: 'lost' },
+    ],
+  });
+  const terminal = snowflk('sim', 'run', file, '--page', 'lies.html');
+  const page = await load('lies.html');
+  await ready(page);
+  await page.getByRole('button', { name: 'Diagnosis' }).click();
+  const shown = await page.locator('#diagnosis').innerText();
+  const notes = / does not hold: (.*)\nits trace/s.exec(terminal)[1].split('\n');
+  assert(notes.some((line) => line.includes('outside the fault model')));
+  for (const line of [...notes, '(input: events => output)']) assert(shown.includes(line), line);
+  await axe(page);
+  await page.context().close();
+});
+
+test('the table of nodes fits a laptop screen', { skip }, async () => {
+  const page = await open('run.html', { viewport: { width: 1280, height: 800 } });
+  await ready(page);
+  await page.keyboard.press('End');
+  await drawn(page);
+  assert(await page.locator('#state').evaluate((it) => it.scrollWidth <= it.clientWidth));
   await page.context().close();
 });
 

@@ -34,8 +34,17 @@ export function showCaption(
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
   setText(byId('now'), hidesEventLine ? '' : describeEvent(run, isPlaying ? notable : event));
-  setText(byId('printed'), run.partsOf(event).printed);
+  showOutput(run.partsOf(event).printed);
   if (isNew) fitCaption();
+}
+
+/** Once shown, the panel stays, so that the diagram does not jump. A traceback ends in its cause. */
+function showOutput(text: string): void {
+  const printed = byId('printed');
+  if (text !== '') byId('output').hidden = false;
+  if (printed.textContent === text) return;
+  printed.textContent = text;
+  printed.scrollTop = printed.scrollHeight;
 }
 
 /** Shrinks a long caption's font until it fits. If it still does not fit, it scrolls. */

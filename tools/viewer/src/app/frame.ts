@@ -8,6 +8,16 @@ import { KEYS, keyNamed } from './keys.ts';
 /** Creates the button for a keyboard shortcut, with extra `attributes`. */
 type Buttons = (key: string, attributes?: Record<string, string>) => HTMLElement;
 
+function dialog(id: string, title: string, content: HTMLElement): HTMLElement {
+  const created = element('dialog', { id, 'aria-label': title });
+  created.append(
+    element('h2', {}, title),
+    button('Close', () => created.close()),
+    content,
+  );
+  return created;
+}
+
 function help(run: Run): HTMLElement {
   const keys = KEYS.filter((key) => key.description && (run.head.play || !key.playgroundOnly));
   const rows = keys.map((key) =>
@@ -18,13 +28,12 @@ function help(run: Run): HTMLElement {
       element('td', {}, key.description),
     ),
   );
-  const dialog = element('dialog', { id: 'help', 'aria-label': 'Keys' });
-  dialog.append(
-    element('h2', {}, 'Keys'),
-    button('Close', () => dialog.close()),
-    element('table', {}, ...rows),
-  );
-  return dialog;
+  return dialog('help', 'Keys', element('table', {}, ...rows));
+}
+
+function diagnosis({ head }: Run): HTMLElement {
+  const text = `${head.run.sentence}\n\n${head.diagnosis ?? ''}`;
+  return dialog('diagnosis', 'Diagnosis', element('pre', { class: 'printed' }, text));
 }
 
 function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
@@ -36,8 +45,11 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
   if (run.failed && !play) title.append(element('span', { class: 'verdict failed' }, 'Failed'));
   else if (run.inconclusive)
     title.append(element('span', { class: 'verdict failed' }, 'Inconclusive'));
+  else if (run.expectedViolation && !play)
+    title.append(element('span', { class: 'verdict passed' }, 'Fails as expected'));
   else if (!lesson && !live && !play)
     title.append(element('span', { class: 'verdict passed' }, 'Passed'));
+  if (run.head.diagnosis) title.append(key('i'));
   const tools = element(
     'div',
     { class: 'row' },
@@ -98,9 +110,14 @@ export function frame(run: Run, press: (key: string) => void, hasSecond: boolean
       element('p', { id: 'label' }),
       element('p', { id: 'note', role: 'status' }),
       element('p', { id: 'now' }),
-      element('pre', { id: 'printed', class: 'printed', tabindex: '0' }),
     ),
     stageFrame(),
+    element(
+      'details',
+      { id: 'output', open: '', hidden: '' },
+      element('summary', {}, 'What the node prints in this step'),
+      element('pre', { id: 'printed', class: 'printed', tabindex: '0' }),
+    ),
     lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'y'].map((name) => key(name))),
     playbackBar(run, key),
     element('input', {
@@ -110,5 +127,6 @@ export function frame(run: Run, press: (key: string) => void, hasSecond: boolean
       hidden: '',
     }),
     help(run),
+    diagnosis(run),
   ];
 }

@@ -12,10 +12,16 @@ export interface Key {
   act: (viewer: Viewer) => void;
 }
 
+function whyNoPlayground({ run }: Viewer): string {
+  if (run.head.play) return 'This is the playground: click a node to act.';
+  if (run.head.store) return 'The playground runs only Raft, and these nodes are another system.';
+  return 'This page was written without the playground. See: snowflk sim play';
+}
+
 async function openInPlayground(viewer: Viewer): Promise<void> {
   const { playground, scenario } = viewer.run.head.lesson ?? {};
   if (!playground || !scenario) {
-    viewer.showStatus('This page was written without the playground. See: snowflk sim play');
+    viewer.showStatus(whyNoPlayground(viewer));
     return;
   }
   const { moment, time } = viewer.cursor;
@@ -47,9 +53,13 @@ export const KEYS: Key[] = [
   {
     press: 'PageDown',
     description: 'next note, and then the next lesson',
-    act: (v) => v.nextSlide(),
+    act: (v) => v.stepSlide(1),
   },
-  { press: 'PageUp', description: 'previous note', act: (v) => v.stepCaption(-1) },
+  {
+    press: 'PageUp',
+    description: 'previous note, and then the previous lesson',
+    act: (v) => v.stepSlide(-1),
+  },
   {
     press: 'm',
     button: 'Messages',
@@ -135,6 +145,12 @@ export const KEYS: Key[] = [
     act: (v) => v.go(() => v.cursor.toVerdict()),
   },
   {
+    press: 'i',
+    button: 'Diagnosis',
+    description: 'explain the failure',
+    act: (v) => v.toggleDialog('diagnosis'),
+  },
+  {
     press: 'e',
     button: 'election ›',
     description: 'next election',
@@ -196,7 +212,7 @@ export const KEYS: Key[] = [
     act: (v) => v.copyCommand(),
   },
   { press: 't', button: 'Theme', description: 'light or dark', act: (v) => v.toggleTheme() },
-  { press: '?', button: 'Keys', description: 'this list', act: (v) => v.toggleHelp() },
+  { press: '?', button: 'Keys', description: 'this list', act: (v) => v.toggleDialog('help') },
   { press: 'Escape', shown: 'Esc', description: 'clear search and causes', act: (v) => v.clear() },
   ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((node) => ({
     press: String(node),
@@ -226,17 +242,24 @@ for (const type of ['pointerdown', 'keydown']) {
 
 function isForControl(target: HTMLElement, key: string): boolean {
   if (target.matches('select')) return !isFocusFromPointer || key.length > 1;
-  if (target.matches('button, summary')) return !isFocusFromPointer && key === ' ';
+  if (target.matches('button, summary, [role=button]')) return !isFocusFromPointer && key === ' ';
   return target.matches('input:not(#scrub), textarea');
 }
 
 export function handleKey(viewer: Viewer, event: KeyboardEvent): void {
   const target = event.target instanceof HTMLElement ? event.target : document.body;
   if (event.ctrlKey || event.metaKey) return;
-  if (byId<HTMLDialogElement>('help').open && event.key !== '?') return;
+  const dialog = document.querySelector('dialog[open]');
+  if (dialog && event.key !== (dialog.id === 'help' ? '?' : 'i')) return;
   const searching = target.id === 'query';
   if (searching && event.key === 'Enter') viewer.toNext(viewer.hits, 1);
-  if (isForControl(target, event.key) && !(searching && event.key === 'Escape')) return;
+  const isForTarget = isForControl(target, event.key);
+  if (target.matches('[role=button]') && (isForTarget || event.key === 'Enter')) {
+    event.preventDefault();
+    target.click();
+    return;
+  }
+  if (isForTarget && !(searching && event.key === 'Escape')) return;
   const key = keyOf(event);
   if (!key) return;
   if (event.key !== 'Escape') event.preventDefault(); // Escape must still close popovers.

@@ -18,6 +18,10 @@ import { PlaybackBar, type LiveState } from './playback_bar.ts';
 export type View = 'stage' | 'lanes';
 export type Shortcut = 'write' | 'crashLeader' | 'splitVote';
 
+/** In the URL fragment, selects the report's second run. */
+export const SECOND_RUN = 'run=2';
+export const showsSecondRun = (): boolean => location.hash.split(/[#&]/).includes(SECOND_RUN);
+
 /** The first event at which two runs differ, or 0 if they are identical. */
 export function firstDifference(one: Run, other: Run): number {
   const events = Math.min(one.events, other.events);
@@ -225,12 +229,13 @@ export class Viewer {
   stepCaption(by: 1 | -1): void {
     this.go(() => this.cursor.stepCaption(by));
   }
-  /** Goes to the next note, or else to the next lesson. Meant for a presentation remote. */
-  nextSlide(): void {
+  /** Goes to the adjacent note, or else to the adjacent lesson. Meant for a presentation remote. */
+  stepSlide(by: 1 | -1): void {
     const { event, stop } = this.cursor;
-    this.stepCaption(1);
-    const next = this.run.head.lesson?.next;
-    if (next && this.selected === event && this.cursor.stop === stop) location.assign(next.page);
+    this.stepCaption(by);
+    const { next, previous } = this.run.head.lesson ?? {};
+    const page = by === 1 ? next?.page : previous;
+    if (page && this.selected === event && this.cursor.stop === stop) location.assign(page);
   }
   stepOnNode(by: number): void {
     this.toNode(this.run.node[this.selected], by);
@@ -340,10 +345,11 @@ export class Viewer {
     document.documentElement.dataset.theme = isDark() ? 'light' : 'dark';
     this.resize();
   }
-  toggleHelp(): void {
-    const help = byId<HTMLDialogElement>('help');
-    if (help.open) help.close();
-    else help.showModal();
+  toggleDialog(id: 'help' | 'diagnosis'): void {
+    const dialog = byId<HTMLDialogElement>(id);
+    if (dialog.open) dialog.close();
+    else if (id === 'help' || this.run.head.diagnosis) dialog.showModal();
+    else this.showStatus('This run has no diagnosis.');
   }
   showStatus(text: string): void {
     byId('said').textContent = text;
@@ -356,7 +362,8 @@ export class Viewer {
     const stop = this.cursor.stop < 0 ? '' : `&caption=${this.cursor.stop}`;
     const moment = this.follows ? '' : `&e=${this.selected}${stop}`;
     const lanes = `&by=${axis.name}&from=${Math.round(window.from)}&to=${Math.round(window.to)}`;
-    return `#view=${this.view}${moment}${this.view === 'lanes' ? lanes : ''}`;
+    const second = showsSecondRun() ? `&${SECOND_RUN}` : '';
+    return `#view=${this.view}${moment}${this.view === 'lanes' ? lanes : ''}${second}`;
   }
   private readLink(): void {
     const params = new URLSearchParams(location.hash.slice(1));

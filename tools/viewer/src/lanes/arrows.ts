@@ -22,14 +22,17 @@ export function drawHead(context: CanvasRenderingContext2D, { from, to, colour }
   context.fill();
 }
 
-/** Labels each arrow at the first place clear of earlier labels and of the `lanes` (y values). */
+/** The middle and the width of a line of text. */
+export type TextPlace = Point & { width: number };
+
+/** Labels each arrow at the first place inside `area` that is clear of its lanes and other text. */
 export function drawLabels(
   context: CanvasRenderingContext2D,
   arrows: Arrow[],
-  lanes: number[],
+  area: { left: number; right: number; lanes: number[]; texts: TextPlace[] },
   back: string,
 ): void {
-  const placed: (Point & { width: number })[] = [];
+  const placed = [...area.texts];
   context.save();
   context.textAlign = 'center';
   context.lineJoin = 'round';
@@ -38,7 +41,9 @@ export function drawLabels(
   for (const { from, to, label, colour } of arrows) {
     const width = context.measureText(label).width + 4;
     const isFree = ({ x, y }: Point) =>
-      lanes.every((lane) => Math.abs(lane - y) >= LINE_HEIGHT) &&
+      area.left <= x - width / 2 &&
+      x + width / 2 <= area.right &&
+      area.lanes.every((lane) => Math.abs(lane - y) >= LINE_HEIGHT) &&
       placed.every(
         (other) =>
           Math.abs(other.y - y) >= LINE_HEIGHT || 2 * Math.abs(other.x - x) >= other.width + width,

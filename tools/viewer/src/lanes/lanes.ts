@@ -6,7 +6,7 @@ import { colourOfTerm, type Palette } from '../base/colours.ts';
 import { contextOf } from '../base/dom.ts';
 import { upperBound, type Run } from '../model/run.ts';
 import { messageIn } from '../stage/message_style.ts';
-import { drawHead, drawLabels, type Arrow } from './arrows.ts';
+import { drawHead, drawLabels, type Arrow, type TextPlace } from './arrows.ts';
 import type { Axis } from './axis.ts';
 
 export interface Range {
@@ -95,7 +95,8 @@ export class Lanes {
     context.beginPath();
     context.rect(LABEL_WIDTH, 0, width - LABEL_WIDTH, height);
     context.clip();
-    for (let node = 1; node <= run.nodes; ++node) this.drawRoles(node, window);
+    const texts: TextPlace[] = [];
+    for (let node = 1; node <= run.nodes; ++node) this.drawRoles(node, window, texts);
     this.drawCuts(window);
     this.drawCalls(window);
     const isDetailed = this.axis.after(window.to) - this.axis.after(window.from) <= DETAILED_MAX;
@@ -103,7 +104,8 @@ export class Lanes {
     const lost = this.drawLost(window, isDetailed);
     for (const arrow of delivered) drawHead(context, arrow);
     const lanes = Array.from({ length: run.nodes }, (_, at) => this.laneOf(at + 1));
-    drawLabels(context, [...lost, ...delivered], lanes, colours.back);
+    const area = { left: LABEL_WIDTH, right: width, lanes, texts };
+    drawLabels(context, [...lost, ...delivered], area, colours.back);
     this.drawMarks(run.elections, window, colours.good, 11);
     this.drawMarks(run.faults, window, colours.bad, -11);
     this.drawSelected(scene);
@@ -116,7 +118,7 @@ export class Lanes {
   }
 
   /** Draws a band in the term's colour: thick for a leader, thin for others, dashed while down. */
-  private drawRoles(node: number, window: Range): void {
+  private drawRoles(node: number, window: Range, texts: TextPlace[]): void {
     const { context, run, colours } = this;
     const transitions = run.transitions[node];
     const events = run.column('row_event');
@@ -155,7 +157,11 @@ export class Lanes {
       context.fillRect(x, y - half, Math.max(1, end - x), half * 2);
       if (end - x < 60) continue;
       context.fillStyle = leads ? '#111' : colours.soft;
-      context.fillText(leads ? `leads term ${terms[row]}` : name, x + 4, leads ? y : y - 11);
+      const text = leads ? `leads term ${terms[row]}` : name;
+      const { width } = context.measureText(text);
+      const place = { x: x + 4 + width / 2, y: leads ? y : y - 11, width };
+      texts.push(place);
+      context.fillText(text, x + 4, place.y);
     }
   }
 

@@ -17,6 +17,9 @@ export interface Caption {
   time?: number;
 }
 
+/** In the note of a shrunk run's step, stands for the remark that follows it. */
+const STEP_LINE = /^\uFFFC/;
+
 /** What a violation means, for the playground's audience. */
 const HARM: Record<string, string> = {
   election_safety: 'Two leaders in one term: ',
@@ -32,8 +35,8 @@ function withShortNames(sentence: string): string {
   return sentence.replace(names, (all, ids?: string) => ids?.replace(/\d+/g, 'n$&') ?? all);
 }
 
-/** Also drops the time of the violation, which the playground's clock shows. */
-export function forPlayground(sentence: string): string {
+/** Also drops the time of the violation. */
+export function withoutTime(sentence: string): string {
   return withShortNames(sentence).replace(/^([^"]*?) (?:\(at [\d.]+ s\)|at [\d.]+ s\b)/, '$1');
 }
 
@@ -75,10 +78,12 @@ function notesOf(run: Run): Caption[] {
     const time = note.kind === 'passage' ? next?.time : note.time;
     const label = `Note ${at + 1} of ${shown.length}`;
     const event = Math.max(1, note.event, end.event);
+    const following = all[note.position];
+    const step = following?.kind === 'remark' ? following.text : '';
     return {
       kind: 'note',
       label,
-      text: note.text,
+      text: note.text.replace(STEP_LINE, () => step),
       from: note.event,
       event,
       notes: end.notes,
@@ -91,6 +96,13 @@ function probeSuffix(run: Run): string {
   if (!run.head.in_trial) return '';
   const isShown = run.head.probe_from !== undefined || run.kindOf(run.events) === 'trial';
   return isShown ? ', in a probe on a copy of the cluster' : ', in a later probe that is not shown';
+}
+
+function violationText(run: Run): string {
+  const { property, sentence } = run.head.run;
+  if (run.head.play) return (HARM[property] ?? '') + withoutTime(sentence);
+  // In a script that fires all timers by hand, no time passes.
+  return run.end === 0 ? withoutTime(sentence) : withShortNames(sentence);
 }
 
 /** All captions, in display order. */
@@ -110,11 +122,20 @@ export function captionsOf(run: Run): Caption[] {
     captions.push({
       kind: 'broken',
       label: `Violation: ${rule}${probeSuffix(run)}`,
-      text: play
-        ? (HARM[outcome.property] ?? '') + forPlayground(outcome.sentence)
-        : withShortNames(outcome.sentence),
+      text: violationText(run),
       from: culprit,
       event: culprit,
+      notes: Infinity,
+    });
+  }
+  if (run.expectedViolation && !play) {
+    const [rule, ...sentence] = run.expectedViolation.split(': ');
+    captions.push({
+      kind: 'broken',
+      label: `The expected violation: ${rule.replaceAll('_', ' ')}`,
+      text: withShortNames(sentence.join(': ')),
+      from: run.events,
+      event: run.events,
       notes: Infinity,
     });
   }
@@ -159,7 +180,9 @@ export function highlightsOf(run: Run, caption: Caption | undefined): Highlights
       if (word === 'and') highlights.entries.push({ first: +other, last: +other, nodes });
     }
   }
-  if (highlights.broken && highlights.nodes.size === 0) {
+  // The last event of a cluster that makes no progress is an arbitrary one.
+  const blamesLastStep = run.failed && run.head.run.verdict !== 'liveness';
+  if (highlights.broken && highlights.nodes.size === 0 && blamesLastStep) {
     highlights.nodes.add(run.node[caption.event] || run.node[run.cause[caption.event]]);
   }
   return highlights;

@@ -26,6 +26,7 @@ export interface Lesson {
   title: string;
   place?: string; // "6 of 11"
   index: string;
+  previous?: string; // URL
   next?: { title: string; page: string };
   playground?: string; // URL of the playground, if the gallery has one
   scenario?: string;
@@ -61,6 +62,7 @@ interface Head {
   live?: boolean; // streamed from a running cluster
   begins?: number; // microseconds. A real cluster keeps only its newest events.
   story: string;
+  diagnosis?: string; // what the terminal prints about a failure, besides its sentence
   lesson?: Lesson;
   play?: Play;
   acted_at?: number;
@@ -199,6 +201,14 @@ export class Run {
   }
   get failed(): boolean {
     return this.head.run.verdict !== 'pass' && !this.inconclusive;
+  }
+  /** The violation that a negative control has found, as it should; otherwise empty. */
+  get expectedViolation(): string {
+    const prefix = 'found the expected violation of ';
+    const note = this.head.notes.at(-1);
+    return note?.kind === 'remark' && note.text.startsWith(prefix)
+      ? note.text.slice(prefix.length)
+      : '';
   }
   get inconclusive(): boolean {
     return this.head.run.verdict === 'inconclusive';

@@ -1,7 +1,7 @@
 // Explains what the diagram cannot show: a rule that is already broken, and why nothing happens.
 import type { Cursor } from '../model/cursor.ts';
 import { mostUpToDate, nodesAt, type NodeState } from '../model/moment.ts';
-import { forPlayground } from '../model/notes.ts';
+import { withoutTime } from '../model/notes.ts';
 import { REFUSED, type Play } from '../model/run.ts';
 
 /** How long a rejected vote request is explained, in microseconds. */
@@ -15,7 +15,7 @@ export function markAt({ event, time }: Cursor, { marks }: Play): Play['marks'][
 export function brokenRuleAt({ event }: Cursor, { waived }: Play): string {
   if (!waived || event < waived.event) return '';
   const rule = waived.property.replaceAll('_', ' ');
-  return `Rule broken (${rule}): ${forPlayground(waived.sentence)}.`;
+  return `Rule broken (${rule}): ${withoutTime(waived.sentence)}.`;
 }
 
 function rejectedPreVote({ run, event, time }: Cursor, states: NodeState[]): string {

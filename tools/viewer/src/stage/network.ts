@@ -137,7 +137,9 @@ export class NetworkLayer {
     const trails: SVGElement[] = [];
     const heads = placed.map(({ flight, route, at }) => {
       const kind = `flight ${flight.kind}`;
-      trails.push(line(route.at(Math.max(0, flight.fraction - 0.3)), at, `${kind} trail`));
+      // A request may pass other nodes, so its trail reaches back to the clients.
+      const tail = flight.from === 0 ? positions[0] : route.at(Math.max(0, flight.fraction - 0.3));
+      trails.push(line(tail, at, `${kind} trail`));
       const group = shape('g', { class: kind });
       const lost = flight.kind === 'lost';
       group.append(sign(lost ? CROSS : ARROW, at, lost ? 0 : route.degrees, arrow, 'head'));

@@ -58,16 +58,13 @@ class NodeView {
       this.body,
     );
     this.container.append(this.slot, this.side, this.badge);
-    this.body.onkeydown = (event) => {
-      if (event.key !== 'Enter' && event.key !== ' ') return;
-      event.preventDefault();
-      event.stopPropagation();
-      this.body.click();
-    };
   }
 
   show(run: Run, event: number, state: NodeState, highlights: Highlights): void {
-    const { status, term, vote, work } = state;
+    const { term, vote, work } = state;
+    const hasCrashed =
+      highlights.broken && run.head.run.verdict === 'assertion' && run.node[event] === this.node;
+    const status = hasCrashed ? 'down' : state.status;
     const absence = run.rowStart[this.node] === run.rowStart[this.node + 1] ? 'no record' : '';
     const repairs = status === 'refusing' && work.includes('repair');
     setText(this.name, run.nameOf(this.node));
