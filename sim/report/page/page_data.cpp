@@ -236,7 +236,7 @@ void PageData::mark_end_of_faults() {
   captions_before_healing_ = caption_count_;
 }
 
-void PageData::set_unreachable_nodes(u32 from, u16 to) {
+void PageData::set_unreachable_nodes(u32 from, u32 to) {
   if (to == unreachable_masks_[from]) return;
   unreachable_masks_[from] = to;
   partition_rows_.push_back(

@@ -182,7 +182,7 @@ struct PartitionRow {
   u32 event = 0;
   u32 note = 0;
   u8 from = 0;
-  u16 to = 0;
+  u32 to = 0;
   SNOWFLK_FIELDS(PartitionRow, event, note, from, to);
 };
 /// A client operation.
@@ -247,7 +247,7 @@ class PageData {
   void set_timer(u32 node, u64 microseconds_left);
   /// Records changes to the node's files. `files` is the complete current list.
   void set_files(u32 node, std::span<const DisplayedFile> files);
-  void set_unreachable_nodes(u32 from, u16 to);
+  void set_unreachable_nodes(u32 from, u32 to);
   void set_messages(std::vector<UndeliveredMessageRow> lost,
                     std::vector<HeldMessageRow> held_messages) {
     undelivered_messages_ = std::move(lost);
@@ -294,7 +294,7 @@ class PageData {
   std::vector<UndeliveredMessageRow> undelivered_messages_;
   std::vector<HeldMessageRow> held_messages_;
   std::vector<PartitionRow> partition_rows_;
-  std::vector<u16> unreachable_masks_;
+  std::vector<u32> unreachable_masks_;
   std::vector<ClientOperationRow> client_operations_;
   std::string captions_json_;  // comma-separated JSON objects
   u32 healing_event_ = 0;

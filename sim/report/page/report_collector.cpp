@@ -227,12 +227,12 @@ void ReportCollector::record_log(const World& world, const StepRecord& record) {
 
 void ReportCollector::record_links(const World& world) {
   for (u32 from = 1; from <= world.size(); ++from) {
-    u16 to = 0;
+    u32 to = 0;
     for (u32 other = 1; other <= world.size(); ++other) {
       if (other == from) continue;
       const bool open =
           world.links().network().link(NodeId{from}, NodeId{other}) == LinkState::open;
-      if (!open) to = static_cast<u16>(to | 1U << (other - 1));
+      if (!open) to |= 1U << (other - 1);
     }
     data_.set_unreachable_nodes(from, to);
   }

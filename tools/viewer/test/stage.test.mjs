@@ -349,3 +349,19 @@ test('axe finds nothing on the stage', { skip }, async () => {
     await page.context().close();
   }
 });
+
+test('a partition shows among 25 nodes', { skip }, async () => {
+  const node = `read l; echo '{"dest":"c0","body":{"type":"init_ok"}}'; exec sleep 1d`;
+  const file = scenario({
+    format: 3,
+    story: 'A cut.',
+    script: [{ cut: '20<->21' }, { run: '1s' }],
+    heal: false,
+  });
+  const options = ['--maelstrom', node, '-w', 'echo', '--node-count', '25'];
+  snowflk('sim', 'run', file, ...options, '--page', 'many.html');
+  const page = await stage('many.html');
+  await page.keyboard.press('End');
+  await drawn(page);
+  assert.equal(await page.locator('#ring .link.cut').count(), 1);
+});
