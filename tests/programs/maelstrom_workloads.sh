@@ -148,8 +148,8 @@ finds 3 'broadcast invents' 'returns -1, which no client had sent'; is_blind
 runs=3 hunt 4 'broadcast never_adds' --node-count 3 --time-limit 2; says 'none of'
 shows_an_indefinite_error
 checks_its_export
-loses_an_element '1->2'; says 'its partitions cut both directions'
 loses_an_element '1<->2'; never_says 'both directions'
+loses_an_element '1->2'; says 'its partitions cut both directions'
 
 passes g-set
 green snowflk sim swarm --seeds 1 --bin 'workload_node g-set resends' -w g-set "${busy[@]}"

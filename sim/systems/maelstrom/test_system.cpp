@@ -209,14 +209,17 @@ class TestChecks final : public MaelstromChecks {
       if (!violation()) record_finding(check_each_function_succeeds(world));
     }
     if (!violation()) record_finding(check_availability(world));
-    if (is_whole_test(world)) warn(scenario::kStatisticsNote, statistics_of(world));
+    // A waived violation may have ended the run early.
+    if (is_whole_test(world) && world.healed()) {
+      warn(scenario::kStatisticsNote, statistics_of(world));
+    }
   }
 
  private:
   void check_workload(const World& world) {
     const TestOptions& test = *current_test();
     for (Violation& found : test.workload->check(world.history(), test.settings)) {
-      if (had_one_way_partition_) {
+      if (had_one_way_partition_ && !found.details.contains("note: Maelstrom")) {
         found.details += "note: Maelstrom may miss this: its partitions cut both directions.\n";
       }
       if (!violation()) record_finding(std::move(found));

@@ -90,7 +90,8 @@ std::optional<Violation> check_replicas(const TxnAnalysis& analysis, std::span<c
           first_reads.try_emplace(access.key, read, &access).first->second;
       if (first_access->values == access.values) continue;
       return finding("replicas_agree", "differ",
-                     fmt::format("in the end, {} and {} have different values for key {}",
+                     fmt::format("in the end, {} and {} have different values for key {}: they "
+                                 "order its writes differently (G0), or one lacks a write",
                                  first.reader(), read.reader(), analysis.keys[access.key].name),
                      {first, read}, "it does not read the final state");
     }
