@@ -38,7 +38,7 @@ export function showCaption(
   if (isNew) fitCaption();
 }
 
-/** Once shown, the panel stays, so that the diagram does not jump. A traceback ends in its cause. */
+/** The panel stays once shown, so the diagram does not jump. A traceback ends in its cause. */
 function showOutput(text: string): void {
   const printed = byId('printed');
   if (text !== '') byId('output').hidden = false;
