@@ -62,6 +62,11 @@ TEST_CASE("a set may be stale until the end, when every node has every element")
   CHECK(ending("[1]", "[1 \"1\"]") == "set_contents unsent");
   CHECK(verdict_of(kGSet, start) == "set_contents lost");
   CHECK(verdict_of(kGSet, whole_call("read", "nil", "[1]") + start) == "set_contents unsent");
+  CHECK(verdict_of(kGSet, whole_call("add", "1", "1") + whole_call("read", "nil", "[1]") +
+                              whole_call("read", "nil", "nil", "info")) == "pass");
+  CHECK(verdict_of(kGSet, whole_call("add", "1", "1", "info") +
+                              whole_call("add", "2", "2", "fail") +
+                              final_call("n1", "read", "nil", "[]")) == "pass");
   CHECK(verdict_of(kBroadcast, whole_call("broadcast", "1", "1", "fail") +
                                    whole_call("read", "nil", "[1]")) == "set_contents failed");
 }
@@ -190,7 +195,48 @@ TEST_CASE("each anomaly is forbidden from its model on") {
   check(registers, "lost-update", 2, txns("[[:r 1 nil] [:w 1 1]]", "[[:r 1 0] [:w 1 2]]"));
   check(registers, "G2-item", 3, txns("[[:r 1 nil] [:w 2 1]]", "[[:r 2 nil] [:w 1 1]]"));
   check(registers, "G-single-realtime", 4, txns("[[:w 1 1]]", "[[:w 1 2]]", "[[:r 1 1]]"));
+  check(registers, "garbage-read", 0, txns("[[:r 1 7]]"));
+  check(registers, "other-result", 0, whole_call("txn", "[[:w 1 1]]", "[[:w 1 2]]"));
+  check(registers, "G1a", 1, whole_txn("[[:w 1 1]]", "fail") + txns("[[:r 1 1]]"));
+  check(registers, "internal", 2, txns("[[:w 1 1]]", "[[:w 1 2] [:r 1 1]]"));
   CHECK(verdict_of(registers, txns("[[:w 1 1]]", "[[:w 1 1]]")) == "workload ");
+}
+
+TEST_CASE("in the end, replicas agree and have the acknowledged writes") {
+  const auto ending = [](const std::string& start, const char* first, const char* second) {
+    const auto read = [](const char* node, const char* value) {
+      return final_call(node, "txn", "[[:r 1 nil]]", fmt::format("[[:r 1 {}]]", value));
+    };
+    return verdict_of(kTxnRwRegister, start + read("n1", first) + read("n2", second),
+                      "read-uncommitted");
+  };
+  const std::string both = whole_txn("[[:w 1 1]]") + whole_txn("[[:w 1 2]]");
+  CHECK(ending(both, "1", "1") == "pass");
+  CHECK(ending(both, "1", "2") == "replicas_agree differ");
+  CHECK(ending(both, "nil", "nil") == "replicas_agree lost");
+  CHECK(ending(both, "7", "7") == "isolation garbage-read");
+  for (const char* type : {"info", "fail"}) {
+    CHECK(ending(whole_txn("[[:w 1 1]]", type), "nil", "nil") == "pass");
+    CHECK(ending(whole_txn("[[:w 1 1]]", type), "7", "7") == "isolation garbage-read");
+  }
+}
+
+TEST_CASE("a register's write that nobody has seen takes no part in a cycle") {
+  const std::string seen = whole_txn("[[:w 1 1] [:w 2 1]]");
+  const std::string end = final_call("n1", "txn", "[[:r 1 nil] [:r 2 nil]]", "[[:r 1 1] [:r 2 1]]");
+  CHECK(verdict_of(kTxnRwRegister, seen + whole_txn("[[:w 1 2]]", "info") + end) == "pass");
+}
+
+TEST_CASE("a cycle is in a blind spot of Maelstrom only if it needs the final state") {
+  const auto is_blind = [](const std::string& text) {
+    const Findings findings = kTxnRwRegister.check(history_of(kTxnRwRegister, text),
+                                                   {.consistency_models = {"serializable"}});
+    REQUIRE(findings.size() == 1);
+    return findings[0].details.contains("Maelstrom does not check");
+  };
+  CHECK(!is_blind(whole_txn("[[:r 1 nil] [:w 2 1]]") + whole_txn("[[:r 2 nil] [:w 1 1]]")));
+  CHECK(is_blind(whole_txn("[[:w 1 1] [:w 2 1]]") + whole_txn("[[:w 1 2] [:w 2 2]]") +
+                 final_call("n1", "txn", "[[:r 1 nil] [:r 2 nil]]", "[[:r 1 1] [:r 2 2]]")));
 }
 
 /// A database with multiple versions. A transaction reads the state at its start. With
