@@ -60,6 +60,9 @@ test('every note of every page of the gallery shows, and marks its nodes', { ski
     const own = notes.filter(({ kind }) => kind !== 'remark');
     const expected = [story, ...(own.length > 0 ? own : notes).map(({ text }) => text)];
     const shown = await page.evaluate(readCaptions);
+    if (notes.at(-1)?.text.startsWith('found the expected violation')) {
+      assert(shown.pop().fits, `${file}: its violation is too long for the caption`);
+    }
     assert.deepEqual(
       shown.map(({ text }) => text),
       expected,
@@ -355,6 +358,7 @@ test('a partition shows among 25 nodes', { skip }, async () => {
   const file = scenario({
     format: 3,
     story: 'A cut.',
+    nodes: 25,
     script: [{ cut: '20<->21' }, { run: '1s' }],
     heal: false,
   });
