@@ -102,11 +102,14 @@ scripts_faults_exactly() {  # The shrinker needs no full schedule to repeat a ru
   ! grep -l '"manual"' ./*.min.json >out || fail "these have a full schedule"
 }
 replays_a_python_race() {  # A hunt needs up to a minute for it, so the requests are scripted.
-  echo '{"story": "Two CAS at once.", "script": [
-    {"propose": ["SET", "1", "1"], "to": 1}, {"run": "300ms"},
-    {"propose": ["SET", "1", "2", "IFEQ", "1"], "to": 1},
-    {"propose": ["SET", "1", "3", "IFEQ", "1"], "to": 1}, {"run": "100ms"}]}' >race.json
-  exits 5 snowflk sim run race.json --seeds 1..300 --maelstrom 'python3 threads.py race'
+  local key steps=
+  for key in {1..8}; do
+    steps+=', {"propose": ["SET", "'$key'", "1"], "to": 1}, {"run": "200ms"},
+      {"propose": ["SET", "'$key'", "2", "IFEQ", "1"], "to": 1},
+      {"propose": ["SET", "'$key'", "3", "IFEQ", "1"], "to": 1}, {"run": "100ms"}'
+  done
+  echo '{"story": "Two CAS at once.", "nodes": 1, "script": ['"${steps#,}"']}' >race.json
+  exits 5 snowflk sim run race.json --seeds 1..250 --maelstrom 'python3 threads.py race'
   local traces=(./*.trace)
   exits 5 snowflk sim replay "${traces[0]}" --maelstrom 'python3 threads.py race'
 }
