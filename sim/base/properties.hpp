@@ -387,7 +387,8 @@ inline constexpr auto kProperties = [] {
     {"spinning_node", PropertyGroup::storage, "liveness",
      "A node does not busy-loop: it neither keeps setting its timer to a time in the past nor "
      "processes 100,000 inputs in 10 ms. In any period, a user's node processes at most 20,000 "
-     "inputs, plus 2,500 per second and 100 per answer to a client.",
+     "inputs, plus 2,500 per second and 100 per answer to a client. With `-w`, each earlier answer "
+     "adds 20.",
      {PropertyFamily::any, 90}, {21}},
     {"linearizability", PropertyGroup::clients, "linearizability",
      "The client history is linearizable: some total order of the operations is consistent with "

@@ -19,7 +19,7 @@ declare -A options_of=(
 )
 # shellcheck disable=SC2034  # The table uses them.
 dirty_reads=(--node-count 2 --nemesis partition --consistency-models read-uncommitted) \
-  busy=(--node-count 2 --rate 1000 --time-limit 1) \
+  busy=(--node-count 2 --rate 2000 --time-limit 1) \
   short_lived_keys=(--node-count 1 --max-writes-per-key 2 --key-count 1)
 
 hunt() {  # hunt EXIT 'WORKLOAD [BUG]' OPTION...

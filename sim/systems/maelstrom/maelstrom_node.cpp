@@ -5,6 +5,7 @@
 #include "sim/base/properties.hpp"
 #include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/node_names.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/systems/maelstrom/test_options.hpp"
 

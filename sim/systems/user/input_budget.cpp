@@ -16,8 +16,12 @@ Finding InputBudget::charge(const World& world, const UserCall& input) {
   refilled_at_ = refilled_at_ + time_per_input * earned;
   const u64 answers = world.clients().answered();
   const u64 new_answers = answers - std::exchange(answers_counted_, answers);
+  // A solution of a challenge may get all requests again when a partition heals.
+  constexpr u64 kBacklogPerAnswer = 20;
+  const u64 capacity =
+      kCapacity + (world.system().traits.has_own_commands ? answers * kBacklogPerAnswer : 0);
   inputs_left_ =
-      std::min(kCapacity, inputs_left_ + static_cast<u64>(earned) + new_answers * kInputsPerAnswer);
+      std::min(capacity, inputs_left_ + static_cast<u64>(earned) + new_answers * kInputsPerAnswer);
   if (inputs_left_ > 0) {
     inputs_left_ -= 1;
     return std::nullopt;
@@ -31,7 +35,7 @@ Finding InputBudget::charge(const World& world, const UserCall& input) {
   return violation_of(
       "spinning_node",
       fmt::format("is busy without serving clients: it has had {} inputs more than one per {}; {}",
-                  kCapacity, snowflk::print(time_per_input), cause));
+                  capacity, snowflk::print(time_per_input), cause));
 }
 
 }  // namespace snowflk::sim

@@ -294,11 +294,11 @@ int main(int count, char** arguments) {
     }
     if (microseconds_now() < next_gossip || state.empty()) continue;
     next_gossip = microseconds_now() + kGossipMicroseconds;
-    for (int copy = 0; bug == "resends" && !has_resent && state.size() > 100 && copy < 6000;
+    for (int copy = 0; bug == "resends" && !has_resent && state.size() > 400 && copy < 22'000;
          ++copy) {
       send(peers[0], {{"type", "gossip"}, {"state", Json::object()}});
     }
-    has_resent = state.size() > 100;
+    has_resent = state.size() > 400;
     if (bug != "no_gossip" && bug != "floods" && workload != "kafka") gossip();
   }
 }
