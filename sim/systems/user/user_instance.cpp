@@ -22,8 +22,9 @@ const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
                                              "its answer to written",   "its answer to a request"};
   if (kind == UserCall::Kind::timeout && code.store != nullptr) {
     // The timer of a Maelstrom node may only continue the handler of a message.
-    if (allows_any_message(custom_message_names(&code)))
+    if (allows_any_message(custom_message_names(&code))) {
       return "a thread that slept or was delayed";
+    }
     return code.command.empty() ? "on_timer()" : "its answer to a timer";
   }
   return (code.command.empty() ? kClassCallbackNames
