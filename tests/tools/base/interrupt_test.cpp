@@ -1,4 +1,6 @@
 // On a signal, long-running commands exit promptly with partial results and leak no process.
+#include <sstream>
+
 #include "tests/tools/started.hpp"
 
 namespace snowflk::testing {
@@ -87,7 +89,9 @@ TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in
   const std::string said = read_whole_file(scratch.path("stdout"));
   CHECK(contains(said, "stopped: by a signal (to resume: snowflk sim shrink s.json)\n"));
   CHECK(contains(said, " minimal=no\n"));
-  CHECK(read_whole_file(scratch.path("stderr")).empty());
+  // On a slow machine, the search lasts long enough to log its progress.
+  std::istringstream log{read_whole_file(scratch.path("stderr"))};
+  for (std::string line; std::getline(log, line);) CHECK(contains(line, " runs, "));
   CHECK(read_whole_file(scratch.path("s.html")).starts_with("<!doctype html>"));
   CHECK(snowflk(scratch, "sim run s.json --failures none").exit == 4);
   CHECK(snowflk(scratch, "sim shrink s.json --out less.json --runs 40").exit == 0);
