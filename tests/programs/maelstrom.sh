@@ -193,6 +193,7 @@ reports 1 exit 'exited with code 1'; says 'name it with -w'
 reports 7 sanitizer use-after-free; never_says 'name it with -w'
 reports 3 panic 'panicked at log.rs:7'
 reports 4 flood 'floods the network with gossip'
+swarm 4 2 'python3 odd.py flood' -w g-counter --node-count 2; says 'floods the network'
 reports 0 busy 'answers request' --verbose; never_says 'timer sleep fires'
 reports 3 thread 'an uncaught error ended a thread'
 reports 0 ticks verdict=pass --time-scale 4s
